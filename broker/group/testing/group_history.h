@@ -23,6 +23,7 @@ struct GroupHistory {
     std::map<GroupPartition, int64_t> offsets = {};
     // That members asked for, and that this write may have carried out.
     std::set<std::pair<GroupPartition, int64_t>> rewinds = {};
+    std::map<GroupPartition, int32_t> epochs = {};  // of `offsets`
   };
   // A commit that was answered with OK.
   struct Commit {

@@ -73,7 +73,7 @@ std::string GroupSimulation::Run(int64_t duration_ms) {
   }
   for (const std::string& wrong :
        {CheckExclusive(history_), CheckNeverBack(history_),
-        CheckCommitsDurable(history_), CheckGenerations(history_),
+        CheckCommitsDurable(history_), CheckGenerations(history_), wrong_epoch_,
         CheckSettled()}) {
     if (!wrong.empty()) return wrong;
   }
@@ -84,6 +84,7 @@ std::string GroupSimulation::Run(int64_t duration_ms) {
 void GroupSimulation::Elect() {
   Reign reign;
   reign.fence = ++fence_;
+  reign.skew_ms = random_.Between(0, 1'000'000);
   reign.table = std::make_unique<GroupTable>(
       absl::StrCat("m-", fence_), std::make_shared<const TopicTable>(topics_));
   const size_t number = reigns_.size();
@@ -111,7 +112,7 @@ void GroupSimulation::Elect() {
 void GroupSimulation::TickReign(size_t number) {
   Reign& reign = reigns_[number];
   if (reign.ended) return;
-  reign.table->Tick(now_ms_);
+  reign.table->Tick(ClockOf(reign));
   Pump(number);
   After(100, [this, number] { TickReign(number); });
 }
@@ -172,7 +173,7 @@ void GroupSimulation::Write(size_t number, GroupWrite write) {
         then.ended = true;
         then.table->End();
       } else {
-        then.table->Written(now_ms_, id,
+        then.table->Written(ClockOf(then), id,
                             unknown   ? GroupWriteOutcome::kUnknown
                             : refused ? GroupWriteOutcome::kRefused
                                       : GroupWriteOutcome::kDone,
@@ -206,6 +207,7 @@ bool GroupSimulation::Apply(int32_t fence,
   }
   history_.durable.push_back(DurableNow());
   history_.durable.back().rewinds = rewinds;
+  CheckEpochs(history_.durable.back());
   return true;
 }
 
@@ -220,6 +222,9 @@ GroupHistory::Durable GroupSimulation::DurableNow() const {
     const TopicOffsets entry = *ParseOffsets(znode.data);
     for (const auto& [partition, offset] : entry.offsets) {
       durable.offsets[{topic, partition}] = offset;
+    }
+    for (const auto& [partition, epoch] : entry.epochs) {
+      durable.epochs[{topic, partition}] = epoch;
     }
   }
   return durable;
@@ -275,7 +280,7 @@ void GroupSimulation::Send(
       // Its connection breaks, or its patience ends.
       After(kAnswerPatienceMs, [this, coordinator, id] {
         if (waiting_.erase(id) == 0 || reigns_[coordinator].ended) return;
-        reigns_[coordinator].table->Cancel(now_ms_, id);
+        reigns_[coordinator].table->Cancel(ClockOf(reigns_[coordinator]), id);
         Pump(coordinator);
       });
       Pump(coordinator);
@@ -301,8 +306,8 @@ void GroupSimulation::Act(size_t number) {
     const Member& sender = members_[number];
     Reign& reign = reigns_[sender.coordinator];
     if (sender.life != life || sender.generation == 0 || reign.ended) return;
-    const absl::Status status =
-        reign.table->Heartbeat(now_ms_, kGroup, sender.id, sender.generation);
+    const absl::Status status = reign.table->Heartbeat(
+        ClockOf(reign), kGroup, sender.id, sender.generation);
     Pump(sender.coordinator);
     if (!status.ok()) Refused(number, status);
   });
@@ -366,7 +371,7 @@ void GroupSimulation::Join(size_t number) {
   Send(
       member.coordinator,
       [this, arguments](Reign& reign, uint64_t request) {
-        reign.table->Join(now_ms_, request, kGroup, arguments);
+        reign.table->Join(ClockOf(reign), request, kGroup, arguments);
       },
       [this, number, life, attempt](const GroupReply& reply) {
         Member& joiner = members_[number];
@@ -394,14 +399,20 @@ void GroupSimulation::Commit(size_t number, int32_t generation) {
   CommitArguments arguments = {.member_id = member.id,
                                .generation = generation,
                                .rewind = faults_ && random_.Chance(50'000)};
+  // It notices that the logs were shortened, and goes back.
+  if (std::exchange(member.read_in_epoch, leader_epoch_) != leader_epoch_)
+    arguments.rewind = true;
   std::vector<GroupHistory::Commit> commits;
   for (auto& [partition, position] : member.positions) {
     if (random_.Chance(500'000)) continue;
     position = arguments.rewind ? random_.Between(0, position)
                                 : position + random_.Between(0, 50);
     rewinds_ += arguments.rewind ? 1 : 0;
-    arguments.offsets.push_back(
-        {partition.topic, partition.partition, position});
+    arguments.offsets.push_back({.topic = partition.topic,
+                                 .partition = partition.partition,
+                                 .offset = position,
+                                 .read_in_epoch = leader_epoch_});
+    sent_offsets_.emplace(partition, position, leader_epoch_);
     commits.push_back({.member_id = member.id,
                        .generation = generation,
                        .partition = partition,
@@ -412,7 +423,7 @@ void GroupSimulation::Commit(size_t number, int32_t generation) {
   Send(
       member.coordinator,
       [this, arguments](Reign& reign, uint64_t request) {
-        reign.table->Commit(now_ms_, request, kGroup, arguments);
+        reign.table->Commit(ClockOf(reign), request, kGroup, arguments);
       },
       [this, number, life, generation](const GroupReply& reply) {
         const Member& committer = members_[number];
@@ -445,6 +456,9 @@ void GroupSimulation::Disturb() {
     return;
   }
   After(random_.Between(200, 2'500), [this] { Disturb(); });
+  if (random_.Chance(100'000)) ++leader_epoch_;
+  if (random_.Chance(50'000))
+    reigns_.back().skew_ms += random_.Between(1, 20'000);
   const size_t number = random_.Below(members_.size());
   Member& member = members_[number];
   switch (random_.Below(8)) {
@@ -478,7 +492,7 @@ void GroupSimulation::Disturb() {
       for (size_t i = 0; i < reigns_.size(); ++i) {
         if (reigns_[i].ended) continue;
         reigns_[i].table->SetTopics(
-            now_ms_, std::make_shared<const TopicTable>(topics_));
+            ClockOf(reigns_[i]), std::make_shared<const TopicTable>(topics_));
         Pump(i);
       }
       return;
@@ -486,9 +500,22 @@ void GroupSimulation::Disturb() {
     default:  // leaves
       if (member.generation == 0 || reigns_[member.coordinator].ended) return;
       reigns_[member.coordinator]
-          .table->Leave(now_ms_, kGroup, member.id)
+          .table->Leave(ClockOf(reigns_[member.coordinator]), kGroup, member.id)
           .IgnoreError();
       Pump(member.coordinator);
+  }
+}
+
+// With the epoch of another commit, an offset would hide that its log was
+// shortened, or would raise a false alarm.
+void GroupSimulation::CheckEpochs(const GroupHistory::Durable& stored) {
+  for (const auto& [where, offset] : stored.offsets) {
+    const auto found = stored.epochs.find(where);
+    const int32_t epoch = found == stored.epochs.end() ? -1 : found->second;
+    if (sent_offsets_.contains({where, offset, epoch})) continue;
+    wrong_epoch_ =
+        absl::StrCat("no member has committed offset ", offset, " of ",
+                     where.topic, "-", where.partition, " with epoch ", epoch);
   }
 }
 

@@ -1,7 +1,7 @@
 // GroupSimulation: one group with many members, several coordinators one after
 // the other (and at the same time), and the ensemble as one store; with late,
-// lost and repeated messages, crashes, pauses and refused writes. All that
-// happens is decided by one seed.
+// lost and repeated messages, crashes, pauses, refused writes, jumping clocks
+// and shortened logs. All that happens is decided by one seed.
 
 #ifndef QUORATE_BROKER_GROUP_TESTING_GROUP_SIMULATION_H_
 #define QUORATE_BROKER_GROUP_TESTING_GROUP_SIMULATION_H_
@@ -13,6 +13,7 @@
 #include <memory>
 #include <set>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -48,6 +49,7 @@ class GroupSimulation {
     int32_t fence = 0;
     std::unique_ptr<GroupTable> table = {};
     bool ended = false;
+    int64_t skew_ms = 0;  // of its broker's clock
     // Of its session, whose requests and answers keep their order.
     int64_t next_request_ms = 0;
     int64_t next_answer_ms = 0;
@@ -62,6 +64,7 @@ class GroupSimulation {
     int32_t last_generation = 0;  // that it had, under this id
     std::map<GroupPartition, int64_t> positions = {};
     bool knows_offsets = false;
+    int32_t read_in_epoch = 0;
     uint64_t attempt = 0;  // of its join
     size_t coordinator = 0;
   };
@@ -73,6 +76,7 @@ class GroupSimulation {
   };
 
   void After(int64_t delay_ms, std::function<void()> event);
+  int64_t ClockOf(const Reign& reign) const { return now_ms_ + reign.skew_ms; }
   int64_t Delay();  // of a message
   // Carries `request` to a coordinator, and its answer back; maybe never, late
   // or twice.
@@ -96,6 +100,7 @@ class GroupSimulation {
   void Commit(size_t number, int32_t generation);
   void Refused(size_t number, const absl::Status& status);
   void Disturb();
+  void CheckEpochs(const GroupHistory::Durable& stored);
   std::string CheckSettled() const;
 
   SeededRandom random_;
@@ -111,6 +116,10 @@ class GroupSimulation {
   uint64_t last_request_ = 0;
   std::map<uint64_t, Waiting> waiting_;
   size_t rewinds_ = 0;
+  int32_t leader_epoch_ = 0;  // rises whenever the logs are shortened
+  // Each offset that a member has committed, with its epoch.
+  std::set<std::tuple<GroupPartition, int64_t, int32_t>> sent_offsets_;
+  std::string wrong_epoch_;
   GroupHistory history_;
 };
 
