@@ -329,6 +329,12 @@ class AsioPort final : public Port, private ClientSocket::Owner {
       absl::StatusOr<Principal> holder = Credentials()->Identify(*chain);
       verdict = holder.status();
       if (holder.ok()) remote.principal = *std::move(holder);
+      if (remote.principal &&
+          !AccessTo(kZooKeeperSession).Allows(remote.principal->role)) {
+        verdict = absl::PermissionDeniedError(
+            "expected a certificate that may use znodes; found " +
+            remote.principal->ToString());
+      }
     } else if (options_.client_auth == ClientAuth::kNeed) {
       verdict = absl::UnauthenticatedError(
           "expected a client certificate on this port; found no certificate");

@@ -26,7 +26,8 @@ absl::StatusOr<std::unique_ptr<HttpServer>> StartOn(
     int port, Gatekeeper& gatekeeper = without_tls) {
   HttpServer::Handlers handlers;
   handlers["/good"] = handlers["/livez"] = handlers["/api/x"] =
-      [](const HttpQuery&) { return HttpAnswer{200, "yes\n"}; };
+      handlers["/api/znode"] =
+          [](const HttpQuery&) { return HttpAnswer{200, "yes\n"}; };
   handlers["/bad"] = [](const HttpQuery&) {
     return HttpAnswer{503, "because\n"};
   };
@@ -79,6 +80,26 @@ TEST(HttpServerTest, TheApiOnLoopbackRefusesForeignHostNames) {
   EXPECT_EQ(status("/api/x", "a.example:7401"), 403);
   EXPECT_EQ(status("/api/x", "127.0.0.1.a.example"), 403);
   EXPECT_EQ(status("/good", "a.example:7401"), 200);
+}
+
+TEST(HttpServerTest, ShowsZnodesOnlyAtLocalhostOrToACertificate) {
+  const TestAuthority ca;
+  Gatekeeper gatekeeper(TlsSource::Open(ca.Issue("member:1")).value(), logger);
+  const auto server = StartOn(0, gatekeeper).value();
+  const int port = server->port();
+  const auto status_from = [port](const char* source, const char* path) {
+    httplib::Client client("127.0.0.1", port);
+    client.set_interface(source);
+    const auto answer = client.Get(path);
+    return answer ? answer->status : -1;
+  };
+  EXPECT_EQ(status_from("127.0.0.1", "/api/znode"), 200);
+  EXPECT_EQ(status_from("127.0.0.6", "/api/znode"), 403);
+  EXPECT_EQ(status_from("127.0.0.6", "/api/x"), 200);
+  EXPECT_EQ(StatusOf("https", port, "/api/znode", ca.Issue("client:a")), 200);
+  const TlsFiles monitor = ca.Issue("monitor:a");
+  EXPECT_EQ(StatusOf("https", port, "/api/znode", monitor), 403);
+  EXPECT_EQ(StatusOf("https", port, "/good", monitor), 200);
 }
 
 TEST(HttpServerTest, DecodesTheQuery) {

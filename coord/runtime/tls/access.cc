@@ -15,7 +15,8 @@ constexpr unsigned kOperator = Bit(Role::kOperator);
 constexpr unsigned kBroker = Bit(Role::kBroker);
 constexpr unsigned kMember = Bit(Role::kMember);
 constexpr unsigned kUsers = Bit(Role::kClient) | kOperator;
-constexpr unsigned kAnyRole = kUsers | kBroker | kMember;
+constexpr unsigned kAllButMonitors = kUsers | kBroker | kMember;
+constexpr unsigned kAnyRole = kAllButMonitors | Bit(Role::kMonitor);
 constexpr unsigned kOpen = ~0U;
 
 constexpr Access kTable[] = {
@@ -25,9 +26,9 @@ constexpr Access kTable[] = {
     {"/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo", kOpen},
     {kHttpProbe, kOpen},
     {kHttpPage, kAnyRole},
-    {kHttpZnode, kAnyRole},
-    // On that port a certificate is only an identity.
-    {kZooKeeperSession, kAnyRole},
+    {kHttpZnode, kAllButMonitors},
+    // On that port any other certificate is only an identity.
+    {kZooKeeperSession, kAllButMonitors},
 
     {"/quorate.coord.v1.Coord/Session", kUsers | kBroker},
     {"/quorate.coord.v1.Coord/Call", kUsers | kBroker},
@@ -79,8 +80,8 @@ bool Access::IsForOperatorsOnly() const { return roles == kOperator; }
 
 std::string Access::DescribeRoles() const {
   std::string text;
-  for (const Role role :
-       {Role::kClient, Role::kOperator, Role::kBroker, Role::kMember}) {
+  for (const Role role : {Role::kClient, Role::kOperator, Role::kMonitor,
+                          Role::kBroker, Role::kMember}) {
     if (Allows(role))
       absl::StrAppend(&text, text.empty() ? "" : " or ", RoleName(role));
   }

@@ -67,6 +67,20 @@ TEST_F(GatekeeperTest, AReservedMethodIsClosedToPlaintextAndToClients) {
     EXPECT_TRUE(gatekeeper->Admit(kCall, remote).ok());
 }
 
+TEST_F(GatekeeperTest, AMonitorGetsTheStatusButNoData) {
+  Remote remote = Showing("monitor:prometheus");
+  EXPECT_TRUE(gatekeeper->Admit(kHttpPage, remote).ok());
+  EXPECT_TRUE(gatekeeper->Admit("/quorate.coord.v1.Admin/Status", remote).ok());
+  for (const absl::string_view method :
+       std::initializer_list<absl::string_view>{
+           kHttpZnode, kZooKeeperSession, kDump, "/quorate.coord.v1.Coord/Call",
+           "/quorate.coord.v1.Coord/Session",
+           "/quorate.broker.v1.Broker/Fetch"}) {
+    EXPECT_TRUE(absl::IsPermissionDenied(gatekeeper->Admit(method, remote)))
+        << method;
+  }
+}
+
 TEST_F(GatekeeperTest, DeniesWhatTheTableDoesNotList) {
   Remote remote = Showing("operator:a");
   EXPECT_TRUE(gatekeeper->Admit(kDump, remote).ok());

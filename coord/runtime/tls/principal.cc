@@ -18,14 +18,14 @@ bool Principal::MayHaveId(uint64_t claimed) const {
 }
 
 absl::string_view RoleName(Role role) {
-  constexpr absl::string_view kNames[] = {"client", "operator", "broker",
-                                          "member"};
+  constexpr absl::string_view kNames[] = {"client", "operator", "monitor",
+                                          "broker", "member"};
   return kNames[static_cast<size_t>(role)];
 }
 
 Principal Principal::Named(absl::string_view common_name, std::string subject) {
-  for (const Role role :
-       {Role::kClient, Role::kOperator, Role::kBroker, Role::kMember}) {
+  for (const Role role : {Role::kClient, Role::kOperator, Role::kMonitor,
+                          Role::kBroker, Role::kMember}) {
     absl::string_view name = common_name;
     if (!absl::ConsumePrefix(&name, absl::StrCat(RoleName(role), ":")))
       continue;

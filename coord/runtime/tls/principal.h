@@ -1,8 +1,9 @@
 // Principal: whom a certificate names.
 //
-// The subject's common name decides: "member:2", "broker:1" or
-// "operator:alice". Any other name is a client's. A host name cannot contain a
-// colon, so a CA that also signs for web servers grants no role by accident.
+// The subject's common name decides: "member:2", "broker:1", "operator:alice"
+// or "monitor:prometheus". Any other name is a client's. A host name cannot
+// contain a colon, so a CA that also signs for web servers grants no role by
+// accident.
 
 #ifndef QUORATE_COORD_RUNTIME_TLS_PRINCIPAL_H_
 #define QUORATE_COORD_RUNTIME_TLS_PRINCIPAL_H_
@@ -15,9 +16,10 @@
 
 namespace quorate {
 
-enum class Role : uint8_t { kClient, kOperator, kBroker, kMember };
+// The servers, which have ids, come last.
+enum class Role : uint8_t { kClient, kOperator, kMonitor, kBroker, kMember };
 
-// "client", "operator", "broker" or "member".
+// "client", "operator", "monitor", "broker" or "member".
 absl::string_view RoleName(Role role);
 
 struct Principal {

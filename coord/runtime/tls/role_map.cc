@@ -10,6 +10,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
 
@@ -52,8 +53,8 @@ absl::StatusOr<RoleMap> RoleMap::Parse(absl::string_view text) {
     if (role != "client" &&
         named.role < (has_id ? Role::kBroker : Role::kOperator)) {
       return error(
-          "member, broker, operator, client, member:ID or broker:ID before the "
-          "\"=\"");
+          "member, broker, operator, monitor, client, member:ID or broker:ID "
+          "before the \"=\"");
     }
     std::string pattern(absl::StripAsciiWhitespace(sides.second));
     const std::pair<std::string, std::string> name =
@@ -73,10 +74,37 @@ absl::StatusOr<RoleMap> RoleMap::Parse(absl::string_view text) {
     }
     if (absl::StrContains(pattern, '=') && kind != "CN" && kind != "URI")
       return error("\";\" between two rules");
-    map.rules_.push_back({named.role, {}, std::move(pattern)});
-    if (has_id) map.rules_.back().id = named.id;
+    if (kind == "IP" && absl::StrContains(pattern, '/'))
+      return error("one address after IP:, or a * for one of its parts");
+    Rule parsed = {named.role, {}, std::move(pattern)};
+    if (has_id) parsed.id = named.id;
+    if (const std::string why = map.WhatOverrides(parsed); !why.empty())
+      return error(absl::StrCat("a rule that can apply, but ", why));
+    map.rules_.push_back(std::move(parsed));
   }
   return map;
+}
+
+std::string RoleMap::WhatOverrides(const Rule& rule) const {
+  if (absl::string_view name = rule.pattern;
+      absl::ConsumePrefix(&name, "CN:")) {
+    const Principal named =
+        Principal::Named(absl::StrReplaceAll(name, {{"*", "1"}}), "");
+    if (named.role != Role::kClient &&
+        (named.role != rule.role || rule.id.value_or(named.id) != named.id)) {
+      return "no rule changes the role that a common name states (to shut such "
+             "a certificate out, replace the CA)";
+    }
+  }
+  for (const Rule& earlier : rules_) {
+    if (earlier.pattern != kAny &&
+        !MatchesPattern(rule.pattern, earlier.pattern))
+      continue;
+    if (earlier.role == rule.role && earlier.id == rule.id) break;
+    return "an earlier one matches the same certificates (put the narrower "
+           "rule first)";
+  }
+  return "";
 }
 
 Principal RoleMap::Apply(Principal holder,

@@ -19,7 +19,8 @@ namespace quorate {
 class RoleMap {
  public:
   // Takes rules such as "member=DNS:*.q.example;operator=CN:alice". Returns
-  // InvalidArgument, naming the rule, for one that is malformed.
+  // InvalidArgument, naming the rule, for one that is malformed, or that
+  // could never give its role.
   static absl::StatusOr<RoleMap> Parse(absl::string_view text);
 
   // Returns `holder` with the role of the first rule that matches. The rule
@@ -33,6 +34,10 @@ class RoleMap {
     std::optional<uint64_t> id;
     std::string pattern;  // "host", "any", or like an entry of Principal::names
   };
+
+  // Returns what would always give `rule`'s certificates another role first, or
+  // an empty string.
+  std::string WhatOverrides(const Rule& rule) const;
 
   std::vector<Rule> rules_;
 };

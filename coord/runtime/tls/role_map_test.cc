@@ -51,6 +51,27 @@ TEST(RoleMapTest, AHostMakesNoMemberOfACertificateThatCallsItselfAClient) {
   EXPECT_EQ(role("member=host;operator=CN:client:billing"), Role::kOperator);
 }
 
+TEST(RoleMapTest, RefusesARuleThatCanNeverGiveItsRole) {
+  for (const char* rules :
+       {"client=CN:operator:gone", "monitor=CN:operator:*",
+        "client=CN:member:*", "broker:2=CN:broker:1", "operator=CN:monitor:a",
+        "member=any;operator=CN:alice", "operator=CN:a;client=CN:a",
+        "member=DNS:*.q.example;client=DNS:web*.q.example",
+        "operator=IP:10.0.0.0/8"}) {
+    EXPECT_THAT(std::string(RoleMap::Parse(rules).status().message()),
+                testing::HasSubstr("--tls-roles: expected"))
+        << rules;
+  }
+  for (const char* rules :
+       {"operator=CN:operator:a", "operator=CN:client:a", "client=CN:*",
+        "member=CN:a;member=CN:a", "operator=CN:alice;member=any",
+        "member=DNS:*.example;client=DNS:*.q.example"}) {
+    EXPECT_TRUE(RoleMap::Parse(rules).ok()) << rules;
+  }
+  EXPECT_EQ(Holder("monitor=DNS:p.example", "DNS:p.example").role,
+            Role::kMonitor);
+}
+
 TEST(RoleMapTest, NamesAMalformedRule) {
   for (const char* rule :
        {"member", "members=CN:a", "operator:1=CN:a", "member:x=CN:a",

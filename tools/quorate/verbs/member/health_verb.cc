@@ -18,13 +18,28 @@
 namespace quorate::tools {
 namespace {
 
+// For a monitor, or where clients must log in on the ZooKeeper port. A leader
+// without a quorum steps down within an election timeout.
+absl::Status RunWithoutZnodes(Context& context, absl::Time started) {
+  RETURN_IF_ERROR(CheckLeaderReportsRoom(context));
+  const int64_t took_ms = absl::ToInt64Milliseconds(absl::Now() - started);
+  RETURN_IF_ERROR(CheckMembership(context));
+  context.console().Print(
+      {{"healthy", true}, {"took_ms", took_ms}, {"write_tried", false}},
+      absl::StrCat("healthy: the leader answered in ", FormatAge(took_ms),
+                   "; no write was tried, because you may not use znodes"));
+  return absl::OkStatus();
+}
+
 // A member's own opinion may be out of date. A sync succeeds only after a
 // quorum has confirmed the leader, and needs no permission.
 absl::Status Run(Context& context) {
   const absl::Time started = absl::Now();
-  RETURN_IF_ERROR(
-      context.Read(client::Sync{}, client::Consistency::kLinearizable)
-          .status());
+  const absl::Status synced =
+      context.Read(client::Sync{}, client::Consistency::kLinearizable).status();
+  if (absl::IsPermissionDenied(synced))
+    return RunWithoutZnodes(context, started);
+  RETURN_IF_ERROR(synced);
   const int64_t took_ms = absl::ToInt64Milliseconds(absl::Now() - started);
   RETURN_IF_ERROR(CheckWritesAreStored(context));
   RETURN_IF_ERROR(CheckMembership(context));
@@ -42,7 +57,9 @@ void AddHealthVerb(CommandLine& line, Context& context) {
           "exit with 0 only if a quorum stores a write in time. It also fails "
           "if the tree is full, if the endpoints belong to different "
           "ensembles, if a related ensemble runs, or if a machine that lost "
-          "its disk does not vote yet and no other voter can be spared")
+          "its disk does not vote yet and no other voter can be spared. For a "
+          "caller that may not use znodes, the leader's report replaces the "
+          "write")
       .Example("quorate health --timeout 2s")
       .Does([&context] { return Run(context); });
 }

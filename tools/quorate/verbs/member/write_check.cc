@@ -5,11 +5,14 @@
 
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
+#include "absl/time/clock.h"
+#include "absl/time/time.h"
 #include "coord/base/status_macros.h"
 #include "coord/client/admin.h"
 #include "coord/client/error.h"
 #include "coord/client/types.h"
 #include "proto/coord/v1/admin.pb.h"
+#include "tools/common/cancellation.h"
 #include "tools/common/failure.h"
 #include "tools/common/text.h"
 
@@ -48,13 +51,8 @@ absl::Status CheckTreeSize(const coord::v1::MembersResponse& all,
   return absl::OkStatus();
 }
 
-}  // namespace
-
-absl::Status CheckWritesAreStored(Context& context) {
-  ASSIGN_OR_RETURN(client::AdminClient * admin, context.Admin());
-  // A client without a role may not list the members, but it may write.
-  const coord::v1::MembersResponse all =
-      admin->Members().value_or(coord::v1::MembersResponse());
+absl::Status CheckReportedRoom(const coord::v1::MembersResponse& all,
+                               const Console& console) {
   if (all.from_leader() && all.disk_full()) {
     return WithHint(
         KindError(
@@ -64,7 +62,29 @@ absl::Status CheckWritesAreStored(Context& context) {
                          "session can be opened")),
         kMakeRoom);
   }
-  RETURN_IF_ERROR(CheckTreeSize(all, context.console()));
+  return CheckTreeSize(all, console);
+}
+
+}  // namespace
+
+absl::Status CheckLeaderReportsRoom(Context& context) {
+  ASSIGN_OR_RETURN(client::AdminClient * admin, context.Admin());
+  const absl::Time deadline = absl::Now() + context.timeout();
+  while (true) {
+    ASSIGN_OR_RETURN(const coord::v1::MembersResponse all, admin->Members());
+    if (all.from_leader()) return CheckReportedRoom(all, context.console());
+    if (absl::Now() >= deadline)
+      return TimeoutError("no leader answers; see quorate status");
+    RETURN_IF_ERROR(SleepUnlessCancelled(absl::Milliseconds(100)));
+  }
+}
+
+absl::Status CheckWritesAreStored(Context& context) {
+  ASSIGN_OR_RETURN(client::AdminClient * admin, context.Admin());
+  // A client without a role may not list the members, but it may write.
+  RETURN_IF_ERROR(
+      CheckReportedRoom(admin->Members().value_or(coord::v1::MembersResponse()),
+                        context.console()));
   // A check changes nothing, and even its refusal goes through the log.
   const absl::Status stored = admin->Write(client::Check{"/"}).status();
   if (stored.ok() || client::IsError(stored, "NoAuth")) return absl::OkStatus();

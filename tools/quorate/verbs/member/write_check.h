@@ -13,6 +13,10 @@ namespace quorate::tools {
 // write that changes nothing, because only that proves that the disks work.
 absl::Status CheckWritesAreStored(Context& context);
 
+// The part of that which needs no write, for a caller that may not use znodes.
+// It waits for a leader's report, and returns Timeout without one.
+absl::Status CheckLeaderReportsRoom(Context& context);
+
 }  // namespace quorate::tools
 
 #endif  // QUORATE_TOOLS_QUORATE_VERBS_MEMBER_WRITE_CHECK_H_
