@@ -47,7 +47,7 @@ struct AclEntry {
 
   bool operator==(const AclEntry&) const = default;
 };
-// Empty in a Create: SessionOptions::default_acl, or else everyone, everything.
+// Empty in a Create: SessionOptions::default_acl, or else the parent's ACL.
 using Acl = std::vector<AclEntry>;
 
 enum class CreateMode : int32_t {

@@ -8,6 +8,7 @@
 //   sasl    the name of a user who has authenticated with SASL; the user
 //           "super" matches every such entry
 //   x509    the subject of a client's certificate, such as "CN=kafka,O=Example"
+//   role    "operator" or "broker": the role of a gRPC client's certificate
 // A requester who has an identity of the scheme "super" may do everything.
 //
 // Passwords never come here. A request's ACLs hold digests already (clients
@@ -42,6 +43,13 @@ inline constexpr uint32_t kAllPermissions = 31;
 // Bounds of one ACL; more is InvalidACL.
 inline constexpr size_t kMaxAclEntries = 256;
 inline constexpr size_t kMaxAclIdBytes = 1024;
+
+// The inherited ACLs of one request may add this much to its txn: once, and for
+// each create. The leader reserves that room before it checks the request.
+inline constexpr size_t kInheritedBytesOnce = 16 << 10;
+inline constexpr size_t kInheritedBytesEach = 384;
+
+inline constexpr char kRoleScheme[] = "role";
 
 struct Identity {
   std::string scheme;
@@ -90,6 +98,12 @@ Acl ReadOnlyAcl();
 // authenticated.
 absl::StatusOr<Acl> ResolveAcl(absl::string_view path, const Acl& acl,
                                absl::Span<const Identity> requester);
+
+// What a znode gets that `creator` makes below `parent` without naming an ACL:
+// the parent's, plus entries for the creator's logins if it could not use the
+// znode otherwise. NoAuth if it could not read or write it, and has no login.
+absl::StatusOr<Acl> InheritAcl(absl::string_view path, const Acl& parent,
+                               absl::Span<const Identity> creator);
 
 // True if `acl` grants `requester` one of `permissions`.
 bool Permits(const Acl& acl, uint32_t permissions,

@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "coord/runtime/utf8.h"
+#include "coord/tree/acl.h"
 #include "coord/tree/path.h"
 #include "coord/tree/session_id.h"
 #include "coord/tree/state_machine.h"
@@ -93,7 +94,7 @@ void AddSession(const replica::Replica& replica, tree::SessionId id,
   const replica::Replica::Client client = replica.ClientOf(id);
   out.set_client_address(client.address);
   for (const auto& [scheme, name] : client.identities) {
-    if (scheme == "ip") continue;
+    if (scheme == "ip" || scheme == tree::kRoleScheme) continue;
     std::string login = scheme + ":";
     if (scheme != "super")
       login += scheme == "digest" ? name.substr(0, name.find(':')) : name;

@@ -182,6 +182,7 @@ ErrorCode PlainModel::Do(const Request& request, const DeleteRequest& del) {
     return ErrorCode::kBadVersion;
   }
   if (stat.num_children > 0) return ErrorCode::kNotEmpty;
+  if (!MayLift(request, del.path)) return ErrorCode::kNoAuth;
   DeleteOne(del.path);
   outcome_.results.emplace_back(del.path, Stat());
   return ErrorCode::kOk;
@@ -272,7 +273,8 @@ ErrorCode PlainModel::Do(const Request& request,
   if (!Has(del.path)) return ErrorCode::kNoNode;
   for (const auto& [path, node] : nodes_) {
     if ((path == del.path || path.starts_with(del.path + "/")) &&
-        !ChildrenOf(path).empty() && !Allows(request, path, 8)) {
+        ((!ChildrenOf(path).empty() && !Allows(request, path, 8)) ||
+         !MayLift(request, path))) {
       return ErrorCode::kNoAuth;
     }
   }
@@ -372,6 +374,15 @@ bool PlainModel::MayLimit(const Request& request,
     return !(node.first + "/").starts_with(of + "/") ||
            Allows(request, node.first, 2 | 16);
   });
+}
+
+bool PlainModel::MayLift(const Request& request,
+                         const std::string& path) const {
+  const std::string prefix = "/zookeeper/quota";
+  if (!path.starts_with(prefix) || !path.ends_with("/zookeeper_limits"))
+    return true;
+  const std::string of = Parent(path).substr(prefix.size());
+  return of.empty() || !Has(of) || Allows(request, of, 2 | 16);
 }
 
 bool PlainModel::OverQuota(const std::string& path, int64_t count,

@@ -71,6 +71,7 @@ class PlainModel {
   bool MayAsk(const Request& request) const;
   bool Allows(const Request& request, const std::string& path,
               uint32_t permission) const;
+  bool MayLift(const Request& request, const std::string& path) const;
   bool MayLimit(const Request& request, const std::string& path) const;
   bool OverQuota(const std::string& path, int64_t count, int64_t bytes) const;
   std::pair<int64_t, int64_t> Usage(const std::string& path) const;

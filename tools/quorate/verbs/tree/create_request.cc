@@ -28,7 +28,7 @@ void AddCreateOptions(Verb& verb, CreateRequest& request) {
               "for this long")
       .Option("--acl", &request.acl, "ACL",
               "comma-separated ACL entries, such as world:anyone:cdrwa, "
-              "auth::cdrwa or digest:USER:HASH:r");
+              "auth::cdrwa or digest:USER:HASH:r (default: the parent's ACL)");
 }
 
 absl::StatusOr<client::Create> ToCreate(const CreateRequest& request) {

@@ -41,6 +41,9 @@ struct ZnodeSource {
   // is left alone, so that a consumed item does not return twice.
   std::function<bool(const std::string& path)> is_done =
       [](const std::string&) { return false; };
+  // Whether the ACL is only the parent's, so that an existing znode keeps its
+  // own.
+  std::function<bool(size_t index)> inherits_acl = [](size_t) { return false; };
 };
 
 // Counts paths, and keeps the first few.
