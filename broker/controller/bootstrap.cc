@@ -1,5 +1,6 @@
 #include "broker/controller/bootstrap.h"
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <random>
@@ -64,6 +65,12 @@ void ActAsBroker(const std::vector<client::Credential>& credentials,
   options.default_acl.push_back({client::kRead, "world", "anyone"});
 }
 
+client::Acl AclByRoles() {
+  return {{client::kAllPermissions, "role", "broker"},
+          {client::kAllPermissions, "role", "operator"},
+          {client::kRead, "world", "anyone"}};
+}
+
 absl::Status CheckOwned(client::Session& session) {
   const absl::StatusOr<client::AclAndStat> root = session.GetAcl(kRootPath);
   // Registering tells what these mean.
@@ -71,12 +78,20 @@ absl::Status CheckOwned(client::Session& session) {
     if (client::IsError(root.status(), kind)) return absl::OkStatus();
   }
   if (!root.ok()) return root.status();
+  const bool has_digest =
+      std::ranges::count(root->acl, "digest", &client::AclEntry::scheme) > 0;
   for (const client::AclEntry& entry : root->acl) {
-    if (entry.scheme != "world" || entry.permissions == client::kRead) continue;
+    const bool is_by_role =
+        entry.scheme == "role" && entry.id == "broker" && !has_digest;
+    if ((entry.scheme != "world" && !is_by_role) ||
+        entry.permissions == client::kRead)
+      continue;
     return absl::FailedPreconditionError(absl::StrCat(
         kRootPath,
         ": expected that only brokers may change it, as this one has "
-        "--auth-file; found that everybody may. Start the broker without "
+        "--auth-file; found that ",
+        is_by_role ? "brokers without it" : "everybody",
+        " may. Start the broker without "
         "--auth-file, or first restrict the znode to the brokers: quorate "
         "--auth digest:USER:PASSWORD acl set ",
         kRootPath,
@@ -86,13 +101,21 @@ absl::Status CheckOwned(client::Session& session) {
   return absl::OkStatus();
 }
 
-absl::Status MakeZnodes(client::Session& session) {
+absl::Status MakeZnodes(client::Session& session, const client::Acl& acl) {
   client::Multi multi;
   for (const Znode& znode : kZnodes) {
-    multi.ops.push_back(client::Create{.path = znode.path, .data = znode.data});
+    multi.ops.push_back(
+        client::Create{.path = znode.path, .data = znode.data, .acl = acl});
   }
   const absl::Status made = session.Write(std::move(multi)).status();
   if (client::IsError(made, "NodeExists")) return CheckThere(session);
+  // A leader of release 0.22.0 refuses the ACL before it looks for the znode.
+  if (!acl.empty() && client::IsError(made, "InvalidACL")) {
+    if (session.Exists(kRootPath).ok()) return CheckThere(session);
+    return absl::FailedPreconditionError(
+        "the ensemble cannot reserve znodes for brokers and operators yet; "
+        "upgrade all of its members first");
+  }
   return made;
 }
 

@@ -8,25 +8,30 @@
 #include "absl/status/status.h"
 #include "absl/strings/string_view.h"
 #include "coord/client/session.h"
+#include "coord/client/types.h"
 
 namespace quorate::broker {
 
 // What a session with these options makes belongs to the brokers, who alone
-// have the credential; others may read it. Without one, everybody may do
-// everything.
+// have the credential; others may read it. Without one, znodes inherit the ACL
+// of /broker.
 void ActAsBroker(const std::vector<client::Credential>& credentials,
                  client::SessionOptions& options);
 
+// For a cluster whose brokers all have certificates: brokers and operators may
+// do everything, and others may read.
+client::Acl AclByRoles();
+
 // For who has the credential, before it makes anything. FailedPrecondition:
-// everybody may change /broker. So brokers without the credential may become
-// controller, and could not write what this one has made. Other errors: ask
-// again.
+// everybody, or every broker, may change /broker. So brokers without the
+// credential may become controller, and could not write what this one has made.
+// Other errors: ask again.
 absl::Status CheckOwned(client::Session& session);
 
 // Makes all of them in one multi. OK also if they are there, by whomever they
 // were made. Blocks. FailedPrecondition: /broker is there in another format, or
-// one of the others is missing.
-absl::Status MakeZnodes(client::Session& session);
+// one of the others is missing. An empty `acl` means the session's default.
+absl::Status MakeZnodes(client::Session& session, const client::Acl& acl = {});
 
 // Makes those that are missing, a missing controller epoch as zero, producer
 // ids from a random block on. For --unsafe-no-ensemble-pin alone: it cures what

@@ -215,6 +215,24 @@ absl::Status CloseRoot(const Ensemble& ensemble) {
   return ensemble.Open(options)->Write(closed).status();
 }
 
+// Brokers with only a certificate could not write what this one would make.
+TEST(BrokerdAuthTest, IsRefusedWhileTheZnodesBelongToARole) {
+  const std::string auth_file = testing::TempDir() + "/role.auth";
+  std::ofstream(auth_file) << "digest:brokers:secret\n";
+  const Ensemble ensemble(1);
+  TestBroker broker(1, ensemble.endpoints());
+  ASSERT_EQ(broker.Format({"--bootstrap"}), 0);
+  const client::SetAcl by_role = {kRootPath,
+                                  {{client::kAllPermissions, "role", "broker"},
+                                   {client::kRead, "world", "anyone"}}};
+  ASSERT_TRUE(ensemble.Open(ensemble.Options())->Write(by_role).ok());
+  broker.Start({"--auth-file=" + auth_file});
+  EXPECT_EQ(broker.process().Wait(), 5);
+  EXPECT_TRUE(
+      absl::StrContains(broker.process().LastLine(), "brokers without it may"))
+      << broker.process().Stderr();
+}
+
 // A controller without the credential could not write what one with it has
 // made: so /broker, and with it the office, is given to those who have it
 // first.

@@ -2,6 +2,7 @@
 
 #include <fstream>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "coord/credential/digest.h"
@@ -36,6 +37,19 @@ TEST(ZooKeeperFlagsTest, APasswordInPlaceOfTheDigestIsRefusedAndNotShown) {
       ParseWithPort({"--zookeeper-super-digest=super:hunter2"}).text;
   EXPECT_THAT(error, HasSubstr("openssl sha1"));
   EXPECT_THAT(error, Not(HasSubstr("hunter2")));
+}
+
+TEST(ZooKeeperFlagsTest, ARequiredLoginClosesTheOtherPortsUnlessTurnedOff) {
+  const auto is_closed = [](std::vector<const char*> flags) {
+    const ParsedFlags parsed = ParseWithPort(std::move(flags));
+    EXPECT_TRUE(parsed.settings.has_value()) << parsed.text;
+    return parsed.settings.value_or(Settings()).zookeeper_clients_only;
+  };
+  const char* const login = "--zookeeper-require-login=digest";
+  EXPECT_FALSE(is_closed({}));
+  EXPECT_TRUE(is_closed({"--zookeeper-clients-only"}));
+  EXPECT_TRUE(is_closed({login}));
+  EXPECT_FALSE(is_closed({login, "--zookeeper-clients-only=false"}));
 }
 
 TEST(ZooKeeperFlagsTest, ALeaderWithoutAPortKnowsTheSuperDigest) {

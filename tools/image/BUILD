@@ -16,5 +16,8 @@ folder_library(
 )
 
 folder_tests(
-    deps = [":image"],
+    deps = [
+        ":image",
+        "//coord/runtime/tls",
+    ],
 )

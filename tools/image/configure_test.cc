@@ -7,7 +7,10 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "absl/time/clock.h"
+#include "absl/time/time.h"
 #include "coord/runtime/listener.h"
+#include "coord/runtime/tls/authority.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "tools/common/atomic_file.h"
@@ -316,6 +319,27 @@ TEST_F(ConfigureTest, PutsNoStatusPageOnAGuardedOrSharedAdminPort) {
   EXPECT_THAT(Start(environment), lacks_page);
   other->reset();
   EXPECT_THAT(Start(environment), HasSubstr("\nmetrics = "));
+}
+
+TEST_F(ConfigureTest, TheAdminPortKeepsPlaintextBesideTheMembersTls) {
+  const absl::Time expiry = absl::Now() + absl::Hours(1);
+  const CertificateAndKey ca = MakeAuthority("ca", expiry).value();
+  const CertificateAndKey own =
+      IssueCertificate(ca, "member:2", {"b"}, expiry).value();
+  Put("/ca.pem", ca.cert);
+  Put("/own.pem", own.key + own.cert);
+  const int port = Listener::Open({"127.0.0.1", 0}).value()->port();
+  const std::string config = Start(
+      {{"ZOO_MY_ID", "2"},
+       {"ZOO_SERVERS", "a:1:2,b:1:2"},
+       {"ZOO_ADMIN_SERVER_PORT_NUMBER", absl::StrCat(port)},
+       {"ZOO_CFG_EXTRA",
+        absl::StrCat("sslQuorum=true ssl.quorum.keyStore.location=", root_,
+                     "/own.pem ssl.quorum.trustStore.location=", root_,
+                     "/ca.pem")}});
+  EXPECT_THAT(config, HasSubstr("\ntls-cert = "));
+  EXPECT_THAT(config, HasSubstr("\nzookeeper-admin-listen = "));
+  EXPECT_THAT(config, Not(HasSubstr("\nmetrics = ")));
 }
 
 TEST_F(ConfigureTest, DerivesPasswordsOnlyForImportedData) {

@@ -413,6 +413,9 @@ TEST_F(ConvertTest, PemStoresAreUsedInPlace) {
   EXPECT_EQ(Flag("tls-roles"), "member=host");
   EXPECT_EQ(Flag("zookeeper-tls"), "off");
   EXPECT_EQ(Flag("limit"), "unset");
+  EXPECT_EQ(Flag("tls-allow-plaintext"), "unset");
+  EXPECT_THAT(Breaks(lines + "\nportUnification=true"), IsEmpty());
+  EXPECT_EQ(Flag("tls-allow-plaintext"), "true");
   MakeStores("zk", {});
   EXPECT_THAT(Breaks(lines), IsEmpty());
   EXPECT_EQ(Flag("tls-roles"), "member=any");

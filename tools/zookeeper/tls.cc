@@ -238,6 +238,9 @@ void ConvertTls(Settings& settings, const Account& owner, Plan& plan) {
   } else {
     ReportOpenMemberPort(requires_sasl, plan);
   }
+  // ZooKeeper's servers move to TLS with this setting.
+  if (!plan.Get("tls-cert").empty() && settings.TakeBool("portUnification"))
+    plan.Set("portUnification", "tls-allow-plaintext", "true");
   plan.has_client_tls = settings.TakeBoolProperty("client.portUnification") ||
                         plan.secure_port.has_value();
   if (plan.has_client_tls) {

@@ -27,6 +27,14 @@ void AddTlsFlags(Verb& verb, TlsFiles& files) {
           "never client:NAME. member=any accepts every certificate of the CA.");
 }
 
+void AddAllowPlaintextFlag(Verb& verb, bool& allows_plaintext) {
+  verb.Flag("--tls-allow-plaintext", &allows_plaintext,
+            "With --tls-cert: also serve callers without TLS, who may do "
+            "everything, until the limit require_tls is set. Use it only to "
+            "move a running ensemble to TLS.",
+            /*negatable=*/true);
+}
+
 absl::StatusOr<std::shared_ptr<TlsSource>> OpenServerTls(const TlsFiles& files,
                                                          Role role,
                                                          uint64_t id) {

@@ -16,6 +16,9 @@ namespace quorate {
 
 void AddTlsFlags(Verb& verb, TlsFiles& files);
 
+// Adds --tls-allow-plaintext, which only servers have.
+void AddAllowPlaintextFlag(Verb& verb, bool& allows_plaintext);
+
 // Opens a server's files and checks that they are valid for `role`, and for
 // `id` unless that is 0. Returns null for empty `files`.
 absl::StatusOr<std::shared_ptr<TlsSource>> OpenServerTls(const TlsFiles& files,
