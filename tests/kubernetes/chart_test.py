@@ -252,6 +252,8 @@ class ReleaseTest(unittest.TestCase):
 
     def play_everything(self):
         written = self.play_scaling()
+        self.assertEqual(len(self.get("networkpolicies")["items"]),
+                         0 if self.tls else 1)
         self.play_rescue(written)
         self.play_restore(written)
 
@@ -372,6 +374,7 @@ class HelmTest(ReleaseTest):
         step("upgrade")
         self.helm(upgrade, "admin")
         self.await_voters(4)
+        self.assertEqual(self.get("networkpolicies")["items"], [])
         self.assertEqual([2181, 7400], [
             each["port"] for each in self.get("service zk")["spec"]["ports"]])
         self.helm(f"{upgrade},replicas=3")

@@ -57,11 +57,21 @@ service:
   # default is false, except in a release that was upgraded from 0.3.0.
   grpc:
 
+# Lets only the release's own pods reach port 7400, where a caller without TLS
+# can copy all data. It opens all other ports, and policies add up, so disable
+# it if one of yours restricts these pods.
+networkPolicy:
+  # The default is true without TLS, unless the Service has port 7400 and
+  # grpcFrom is empty.
+  enabled:
+  # Who else may reach the port, such as {podSelector: {matchLabels: {app: a}}}.
+  grpcFrom: []
+
 # A ServiceMonitor and the alert rules, for the Prometheus operator.
 monitoring:
   enabled: false
   labels: {}
-  # With TLS, this must name the CA and a client certificate.
+  # With TLS, this must name the CA and a certificate like monitor:prometheus.
   tlsConfig: {}
 
 # The objects are named after the release, or RELEASE-quorate in a dependency.
