@@ -1,0 +1,62 @@
+#!/bin/bash
+# Without TLS, passwords keep a subtree private, and do not leak themselves.
+# Usage: private_znodes_test.sh QUORATE COORDD
+
+# shellcheck source=tests/end_to_end/cluster.sh
+source tests/end_to_end/cluster.sh
+export QUORATE_DIR="${SCRATCH}/cluster" HOME="${SCRATCH}"
+cd "${SCRATCH}"
+cluster_up "${QUORATE_DIR}" > /dev/null
+ann=(--auth digest:ann:s3cret) bob=(--auth digest:bob:other)
+
+echo "every member passes a create without an ACL on as such"
+expect 0 "" create /ann --acl auth::cdrwa "${ann[@]}"
+for id in 1 2 3; do
+  expect 0 "" put "/ann/${id}/key" value "${ann[@]}" \
+    --endpoints "$(address_of "${id}")" --only-endpoints
+  expect 1 NoAuth get "/ann/${id}/key"
+done
+expect 0 "ACL version 1" acl set /ann auth::cdrwa "${ann[@]}"
+
+echo "acl set does not leave descendants readable in silence"
+quorate put /team/a/b/secret value > /dev/null
+quorate acl set /team/a --only auth::cdrwa "${ann[@]}" > /dev/null
+expect 2 "world:anyone could still read /team/a/b;*--recursive" \
+  acl set /team auth::cdrwa "${ann[@]}"
+expect 0 a ls /team
+expect 0 "warning: you may not list /team/a," acl set /team auth::cdrwa \
+  "${bob[@]}"
+expect 1 "NoAuth for /team/a*only a part" acl set -r /team auth::cdrwa \
+  "${bob[@]}"
+expect 0 "descendants changed: 3" acl set -r /team auth::cdrwa "${ann[@]}" \
+  "${bob[@]}"
+expect 1 NoAuth get /team/a/b/secret
+expect 2 "digest:bob could still read /team/a;" acl set /team auth::cdrwa \
+  "${ann[@]}"
+
+echo "a recursive change is complete although it shuts the caller out"
+quorate put /gift/a/b value > /dev/null
+expect 0 "descendants changed: 2" acl set -r /gift sasl:other:cdrwa
+expect 1 NoAuth get /gift/a/b
+
+echo "import's own login is not inherited"
+echo '{"format": 1, "znodes": [{"path": "/in", "acl": "ip:127.0.0.1:ra"},
+  {"path": "/in/a"}, {"path": "/in/a/b"}]}' > file.json
+expect 0 "3 created" import file.json
+equal ip:127.0.0.1:ra "$(quorate acl get /in/a/b)" "the ACL of /in/a/b"
+quorate acl set /in/a/b ip:127.0.0.1:r > /dev/null
+expect 0 "3 unchanged" import file.json
+
+echo "the process list shows no password"
+"${QUORATE}" lock /ann/lock "${ann[@]}" --auth=digest:bob:s3cret > token &
+started_pids+=($!)
+within 60 test -s token
+arguments=$(tr '\0' ' ' < "/proc/$!/cmdline")
+[[ "${arguments}" == *lock* && "${arguments}" != *s3cret* ]] ||
+  fail "the process list shows: ${arguments}"
+
+echo "only its owner can read a backup"
+umask 022
+expect 0 "" snapshot save backup
+equal 600 "$(stat --format=%a backup)" "the backup's mode"
+report
