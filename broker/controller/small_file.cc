@@ -11,6 +11,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
+#include "broker/log/replace_file.h"
 #include "coord/runtime/file_system.h"
 #include "coord/runtime/storage_error.h"
 
@@ -41,17 +42,7 @@ absl::Status WriteSmallFile(storage::FileSystem& files,
                             absl::string_view directory, absl::string_view name,
                             absl::string_view text) {
   const std::string path = storage::JoinPath(directory, name);
-  const std::string fresh = absl::StrCat(path, ".tmp");
-  if (absl::Status s = files.Remove(fresh); !s.ok() && !absl::IsNotFound(s)) {
-    return s;
-  }
-  absl::StatusOr<std::unique_ptr<storage::File>> file =
-      files.Open(fresh, storage::OpenMode::kCreate);
-  if (!file.ok()) return file.status();
-  if (absl::Status s = (*file)->Write(0, text); !s.ok()) return s;
-  if (absl::Status s = (*file)->SyncData(); !s.ok()) return s;
-  file->reset();
-  if (absl::Status s = files.Rename(fresh, path); !s.ok()) return s;
+  if (absl::Status s = ReplaceFile(files, path, text); !s.ok()) return s;
   return storage::AsFinal(files.SyncDirectory(directory));
 }
 

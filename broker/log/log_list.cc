@@ -15,6 +15,7 @@
 #include "absl/strings/str_split.h"
 #include "absl/strings/string_view.h"
 #include "broker/log/partition_log.h"
+#include "broker/log/replace_file.h"
 #include "coord/base/checksum.h"
 #include "coord/base/status_macros.h"
 #include "coord/runtime/file_system.h"
@@ -90,14 +91,8 @@ absl::Status WriteLogList(storage::FileSystem& files,
   for (const auto& [name, topic_id] : logs) {
     absl::StrAppend(&text, Line(name, topic_id), "\n");
   }
-  const std::string path = storage::JoinPath(broker_directory, kFileName);
-  const std::string temporary = absl::StrCat(path, ".tmp");
-  files.Remove(temporary).IgnoreError();
-  ASSIGN_OR_RETURN(const std::unique_ptr<storage::File> file,
-                   files.Open(temporary, storage::OpenMode::kCreate));
-  RETURN_IF_ERROR(file->Write(0, text));
-  RETURN_IF_ERROR(file->SyncData());
-  RETURN_IF_ERROR(files.Rename(temporary, path));
+  RETURN_IF_ERROR(
+      ReplaceFile(files, storage::JoinPath(broker_directory, kFileName), text));
   return files.SyncDirectory(broker_directory);
 }
 
