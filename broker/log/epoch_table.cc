@@ -39,4 +39,22 @@ EpochTable::End EpochTable::EndFor(int32_t epoch, int64_t log_end) const {
   return {(above - 1)->epoch, end};
 }
 
+std::vector<EpochTable::Start>::const_iterator EpochTable::Above(
+    int64_t offset) const {
+  return std::ranges::upper_bound(starts_, offset, {}, &Start::offset);
+}
+
+int32_t EpochTable::EpochAt(int64_t offset) const {
+  const auto above = Above(offset);
+  return above == starts_.begin() ? -1 : (above - 1)->epoch;
+}
+
+EpochTable EpochTable::Slice(int64_t first, int64_t end) const {
+  const auto above = Above(first);
+  EpochTable slice;
+  slice.starts_.assign(above == starts_.begin() ? above : above - 1,
+                       Above(std::max(first, end - 1)));
+  return slice;
+}
+
 }  // namespace quorate::broker

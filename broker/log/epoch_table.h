@@ -35,12 +35,19 @@ class EpochTable {
   // The largest epoch at or below `epoch`, and where it ends in a log that ends
   // at `log_end`. None: epoch -1, and where the first one begins.
   End EndFor(int32_t epoch, int64_t log_end) const;
+  // The epoch of the batch at `offset`; -1 if that is before the first one.
+  int32_t EpochAt(int64_t offset) const;
+  // The part that answers EpochAt() from `first` up to `end`.
+  EpochTable Slice(int64_t first, int64_t end) const;
 
  private:
   struct Start {
     int32_t epoch = 0;
     int64_t offset = 0;
   };
+
+  // The first one that begins above `offset`.
+  std::vector<Start>::const_iterator Above(int64_t offset) const;
 
   std::vector<Start> starts_;  // rising in both
 };

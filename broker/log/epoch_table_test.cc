@@ -16,6 +16,15 @@ EpochTable Some() {
   return table;
 }
 
+TEST(EpochTableTest, ASliceKnowsTheEpochsOfItsOffsets) {
+  const EpochTable slice = Some().Slice(9, 20);
+  EXPECT_EQ(slice.EpochAt(9), 2);
+  EXPECT_EQ(slice.EpochAt(10), 5);
+  EXPECT_EQ(slice.EpochAt(19), 5);
+  EXPECT_EQ(slice.last_epoch(), 5);
+  EXPECT_EQ(EpochTable().Slice(0, 5).EpochAt(0), -1);
+}
+
 TEST(EpochTableTest, FindsWhereAnEpochEnds) {
   const EpochTable table = Some();
   EXPECT_EQ(table.last_epoch(), 6);
