@@ -492,6 +492,19 @@ TEST_F(DataPlaneTest, ALostLogIsCopiedAgain) {
   }
 }
 
+TEST_F(DataPlaneTest, ADamagedLogIsSetAsideBeforeItIsCopiedAgain) {
+  CreateTopic();
+  ASSERT_TRUE(Produce(1, Batch("a")).status.ok());
+  Stop(3);
+  const uint64_t size_bytes = LogOf(3).size() - 1;
+  std::filesystem::resize_file(
+      DirectoryOf(3) + "/data/t-0/00000000000000000000.log", size_bytes);
+  Start(3);
+  controller_.AwaitIsr("t", 0, {1, 2, 3});
+  EXPECT_EQ(LogOf(3), LogOf(1));
+  EXPECT_EQ(planes_[3]->set_aside_bytes(), size_bytes);
+}
+
 TEST_F(DataPlaneTest, ALostLogThatTheClusterReliesOnStaysOffline) {
   for (const auto& lose : kLosses) {
     controller_.CreateTopic("t", 1, {1, 1, 0, 0, 1 << 20, 1'000});

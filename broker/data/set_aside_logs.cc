@@ -81,7 +81,7 @@ void SetAsideLogs::Refresh() {
 }
 
 absl::Status SetAsideLogs::Add(const std::string& topic, int32_t partition,
-                               int64_t now_ms) {
+                               int64_t now_ms, absl::string_view why) {
   const std::string name = LogName(topic, partition);
   const StoredLog log = LogInDirectory(directory_, topic, partition);
   ASSIGN_OR_RETURN(const LogExtent extent, MeasureLog(files_, log));
@@ -99,8 +99,7 @@ absl::Status SetAsideLogs::Add(const std::string& topic, int32_t partition,
       const Entry entry = {{topic, partition, folder}, extent};
       entries_[{now_ms, folder}] = entry;
       size_bytes_ += extent.size_bytes;
-      Report("set a log aside", entry,
-             "the controller no longer lists it for this broker");
+      Report("set a log aside", entry, why);
       return moved;
     }
     if (!storage::IsExhausted(moved))

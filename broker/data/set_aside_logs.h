@@ -1,5 +1,6 @@
 // SetAsideLogs: keeps the logs that a broker's image no longer lists, because
-// the image may be wrong. It deletes them after three days, or sooner if the
+// the image may be wrong, and damaged logs, because the other replicas may be
+// damaged too. It deletes them after three days, or sooner if the
 // disk runs out of space.
 //
 // The folders' names hold all state, so an operator may move or delete them.
@@ -39,8 +40,9 @@ class SetAsideLogs {
   // Finds the folders that are there now.
   void Refresh();
   // Sets a log aside that is no longer in use, or removes it if it is empty.
-  // After an error, call it again.
-  absl::Status Add(const std::string& topic, int32_t partition, int64_t now_ms);
+  // `why` is for the log line. After an error, call it again.
+  absl::Status Add(const std::string& topic, int32_t partition, int64_t now_ms,
+                   absl::string_view why);
   // Deletes the oldest log if it has expired or its space is needed. Returns
   // false if there was nothing to do.
   bool DeleteOneIfDue(int64_t now_ms, bool disk_refuses_writes);

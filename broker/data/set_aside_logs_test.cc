@@ -39,7 +39,7 @@ class SetAsideLogsTest : public testing::Test {
   }
   void SetAside(const std::string& topic, int64_t now_ms) {
     WriteLog(topic);
-    ASSERT_TRUE(logs_.Add(topic, 0, now_ms).ok());
+    ASSERT_TRUE(logs_.Add(topic, 0, now_ms, "a test").ok());
   }
   std::string Folders() const {
     std::set<std::string> names;
@@ -77,23 +77,24 @@ TEST_F(SetAsideLogsTest, KeepsEachLogOfOneName) {
   EXPECT_TRUE(
       HasLogged(R"(topic="t.x" partition=0 start_offset=0 end_offset=2)"));
   EXPECT_TRUE(HasLogged(parent_ + "/t.x-0.6"));
+  EXPECT_TRUE(HasLogged(R"(why="a test")"));
 }
 
 TEST_F(SetAsideLogsTest, NamesAFolderThatItCannotUseAndTheCure) {
   WriteLog("t");
   std::filesystem::create_symlink("missing-disk", parent_);
-  const absl::Status refused = logs_.Add("t", 0, 5);
+  const absl::Status refused = logs_.Add("t", 0, 5, "a test");
   EXPECT_TRUE(absl::StrContains(refused.message(), "into " + parent_))
       << refused;
   EXPECT_TRUE(absl::StrContains(refused.message(), "move it away"));
   std::filesystem::remove(parent_);
-  ASSERT_TRUE(logs_.Add("t", 0, 5).ok());
+  ASSERT_TRUE(logs_.Add("t", 0, 5, "a test").ok());
   EXPECT_EQ(logs_.size_bytes(), batch_.size());
 }
 
 TEST_F(SetAsideLogsTest, RemovesAnEmptyLog) {
   ASSERT_TRUE(PartitionLog::Create(files_, directory_, "t-0", 7).ok());
-  ASSERT_TRUE(logs_.Add("t", 0, 5).ok());
+  ASSERT_TRUE(logs_.Add("t", 0, 5, "a test").ok());
   EXPECT_EQ(Folders(), "");
   EXPECT_TRUE(PartitionLog::List(files_, directory_)->empty());
 }
@@ -126,14 +127,14 @@ TEST_F(SetAsideLogsTest, OnAFullDiskOlderLogsGiveWay) {
   SetAside("b", 2);
   WriteLog("c");
   RefuseNewFilesWhileHolding(2 * batch_.size());
-  ASSERT_TRUE(logs_.Add("c", 0, 3).ok());
+  ASSERT_TRUE(logs_.Add("c", 0, 3, "a test").ok());
   EXPECT_EQ(Folders(), "b-0.2 c-0.3");
 }
 
 TEST_F(SetAsideLogsTest, ALogThatFillsTheDiskIsDeletedAndReported) {
   WriteLog("t");
   RefuseNewFilesWhileHolding(0);
-  ASSERT_TRUE(logs_.Add("t", 0, 1).ok());
+  ASSERT_TRUE(logs_.Add("t", 0, 1, "a test").ok());
   EXPECT_TRUE(PartitionLog::List(files_, directory_)->empty());
   EXPECT_TRUE(HasLogged("cannot be set aside"));
 }
