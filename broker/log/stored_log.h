@@ -58,11 +58,18 @@ absl::Status MoveLogAside(storage::FileSystem& files,
 using BatchVisitor =
     absl::FunctionRef<absl::Status(const BatchHeader&, absl::string_view)>;
 
-// Calls `visit` with each verified batch in order, up to the first damage, and
-// returns the first error. A torn tail is no damage. If the checkpoint or the
-// first segments are lost, it visits what is there and then fails.
+struct OffsetRange {
+  int64_t first = 0;
+  int64_t last = 0;
+};
+
+// Calls `visit` with each verified batch in order, also after damage, and adds
+// the offsets that it could not read to `missing`. Returns the first error of
+// `visit`, which ends the reading, or else the first damage. A torn tail is no
+// damage, but a lost checkpoint is.
 absl::Status ReadStoredLog(storage::FileSystem& files, const StoredLog& log,
-                           BatchVisitor visit);
+                           BatchVisitor visit,
+                           std::vector<OffsetRange>& missing);
 
 }  // namespace quorate::broker
 

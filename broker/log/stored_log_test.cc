@@ -1,11 +1,14 @@
 #include "broker/log/stored_log.h"
 
 #include <cerrno>
+#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "absl/status/status.h"
+#include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "broker/log/partition_log.h"
 #include "broker/log/segment.h"
@@ -20,12 +23,13 @@ using storage::CrashLoss;
 
 constexpr char kAside[] = "d/set-aside/t-0.1";
 
-// A durable log with the records a to f, two in each segment.
+// A durable log with the records a to f, by default two in each segment.
 struct DiskWithLog {
-  explicit DiskWithLog(uint64_t seed = 1) : disk(seed) {
+  explicit DiskWithLog(uint64_t seed = 1, int64_t segment_bytes = 200)
+      : disk(seed) {
     EXPECT_TRUE(disk.CreateDirectory("d").ok());
     const auto open = PartitionLog::Create(disk, "d", "t-0", 7).value();
-    open->SetSegmentBytes(200);
+    open->SetSegmentBytes(segment_bytes);
     for (const char* value : {"a", "b", "c", "d", "e", "f"}) {
       std::string batch = *EncodeBatch({}, {{.value = value}});
       EXPECT_TRUE(open->AppendAsLeader(&batch, 1).ok());
@@ -35,15 +39,19 @@ struct DiskWithLog {
     EXPECT_TRUE(open->BeginCheckpoint()->SyncData().ok());
   }
 
-  // The records' values, and "!" if reading then fails.
+  // The records' values, "!" if reading then fails, and the missing offsets.
   std::string Read(const StoredLog& from) {
     std::string values;
-    const absl::Status read = ReadStoredLog(
-        disk, from, [&](const BatchHeader&, absl::string_view batch) {
-          values += DecodeBatch(batch)->front().value;
-          return absl::OkStatus();
-        });
-    return read.ok() ? values : values + "!";
+    std::vector<OffsetRange> missing;
+    const auto visit = [&](const BatchHeader&, absl::string_view batch) {
+      values += DecodeBatch(batch)->front().value;
+      return absl::OkStatus();
+    };
+    if (!ReadStoredLog(disk, from, visit, missing).ok()) values += "!";
+    for (const OffsetRange& range : missing) {
+      absl::StrAppend(&values, " ", range.first, "-", range.last);
+    }
+    return values;
   }
   std::string ReadAside() {
     const auto found = FindSetAsideLog(disk, kAside);
@@ -123,12 +131,47 @@ TEST(StoredLogTest, ALogWithoutItsCheckpointIsKeptButNotCalledWhole) {
   EXPECT_EQ(it.ReadAside(), "abcdef!");
 }
 
-TEST(StoredLogTest, ReadingStopsAtDamage) {
+TEST(StoredLogTest, ReadingGoesOnInLaterSegments) {
   DiskWithLog it;
   it.disk.FlipBit(SegmentAt(4), 150, 0);
-  EXPECT_EQ(it.Read(it.log), "abcde!");
+  EXPECT_EQ(it.Read(it.log), "abcde! 5-5");
   it.disk.FlipBit(SegmentAt(2), 150, 0);
-  EXPECT_EQ(it.Read(it.log), "abc!");
+  EXPECT_EQ(it.Read(it.log), "abce! 3-3 5-5");
+  it.disk.SetContent(SegmentAt(0), it.disk.Content(SegmentAt(2)));
+  EXPECT_EQ(it.Read(it.log), "ce! 0-1 3-3 5-5");
+}
+
+TEST(StoredLogTest, AFlippedBitCostsAtMostItsBatch) {
+  DiskWithLog it(1, 1000);
+  const size_t batch_bytes = it.disk.Content(SegmentAt(0)).size() / 6;
+  for (size_t bit = 0; bit < 8 * batch_bytes; ++bit) {
+    const size_t byte = bit / 8;
+    const bool is_epoch = byte >= 12 && byte < 16 && bit != 127;
+    it.disk.FlipBit(SegmentAt(0), batch_bytes + byte,
+                    static_cast<int>(bit % 8));
+    EXPECT_EQ(it.Read(it.log), is_epoch ? "abcdef" : "acdef! 1-1") << bit;
+    it.disk.FlipBit(SegmentAt(0), batch_bytes + byte,
+                    static_cast<int>(bit % 8));
+  }
+}
+
+TEST(StoredLogTest, ReadingGoesOnAfterZeros) {
+  DiskWithLog it(1, 1000);
+  std::string content = it.disk.Content(SegmentAt(0));
+  it.disk.SetContent(SegmentAt(0), content.replace(0, 200, 200, '\0'));
+  EXPECT_EQ(it.Read(it.log), "def! 0-2");
+}
+
+TEST(StoredLogTest, ABatchInTheValueOfADamagedOneIsNoRecord) {
+  DiskWithLog it(1, 1000);
+  const auto batch = [](const std::string& value, int64_t offset) {
+    std::string bytes = EncodeBatch({}, {{.value = value}}).value();
+    StampBatch(&bytes, offset, 1);
+    return bytes;
+  };
+  it.disk.SetContent(SegmentAt(0), batch(batch("x", 1), 0) + batch("b", 1));
+  it.disk.FlipBit(SegmentAt(0), 16, 0);
+  EXPECT_EQ(it.Read(it.log), "b! 0-0 2-5");
 }
 
 TEST(StoredLogTest, ReadingNoticesAnyMissingSegment) {
@@ -137,9 +180,9 @@ TEST(StoredLogTest, ReadingNoticesAnyMissingSegment) {
     EXPECT_TRUE(it.disk.Remove(SegmentAt(offset)).ok());
     return it.Read(it.log);
   };
-  EXPECT_EQ(without(0), "cdef!");
-  EXPECT_EQ(without(2), "ab!");
-  EXPECT_EQ(without(4), "abcd!");
+  EXPECT_EQ(without(0), "cdef! 0-1");
+  EXPECT_EQ(without(2), "abef! 2-3");
+  EXPECT_EQ(without(4), "abcd! 4-5");
 }
 
 TEST(StoredLogTest, ReadingLeavesATornTailAlone) {

@@ -65,17 +65,18 @@ absl::StatusOr<SalvagedLog> SalvageLog(
   const auto take = [&](const BatchHeader& header,
                         absl::string_view batch) -> absl::Status {
     ASSIGN_OR_RETURN(std::vector<Record> records, DecodeBatch(batch));
-    result.next_offset = header.base_offset;
+    int64_t offset = header.base_offset;
+    if (offset == result.next_offset) result.next_offset = header.next_offset();
     for (Record& record : records) {
       pending_bytes += EncodedSize(record) + sizeof(DeadLetter);
       pending.push_back(
-          SalvagedLetter(log, header, result.next_offset++, std::move(record)));
+          SalvagedLetter(log, header, offset++, std::move(record)));
       if (pending_bytes >= kPendingBytes) stored = store();
       RETURN_IF_ERROR(stored);
     }
     return absl::OkStatus();
   };
-  result.damage = ReadStoredLog(files, log, take);
+  result.damage = ReadStoredLog(files, log, take, result.missing);
   RETURN_IF_ERROR(stored);
   RETURN_IF_ERROR(store());
   return result;

@@ -7,6 +7,7 @@
 #define QUORATE_BROKER_SALVAGE_SALVAGE_H_
 
 #include <cstdint>
+#include <vector>
 
 #include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
@@ -24,6 +25,7 @@ struct SalvagedLog {
   int64_t replayed = 0;      // of the others, the ones that it has already sent
   int64_t next_offset = 0;   // the first that was not read
   absl::Status damage = {};  // OK if the whole log was read
+  std::vector<OffsetRange> missing = {};
 };
 
 // Holds only a few megabytes in memory, and calls `on_progress` whenever it has

@@ -93,7 +93,7 @@ equal 0 "$(grep --count 'disk full' "${log}")" "reports of a full disk"
 expect 0 "5 read" "${salvage[@]}"
 stop_broker
 
-# --- Salvage saves what precedes damage, on a read-only disk ---------------------
+# --- Salvage saves what is whole, on a read-only disk ----------------------------
 truncate --size=3M "${data}"/data/filler-0/*.log
 mount -o remount,bind,ro "${disk}"
 expect 5 "filler-0: [1-9]* to 32999 were NOT saved*orders-0: 5 read, 0 added" \
@@ -118,4 +118,33 @@ expect 0 "" topic create replayed
 expect 0 "" dlq replay --spool "${spool}" --to replayed
 equal "$(seq 3000)" "$(quorate consume replayed --until-end | sed 's/^0*//')" \
   "order of the salvaged records"
+stop_broker
+
+# --- The recipe of Recovery, for replicas that are damaged in different places --
+unset QUORATE_BROKERS
+export QUORATE_BROKERD="${brokerd}" QUORATE_DIR="${SCRATCH}/pair"
+spool="${SCRATCH}/pair.db"
+cluster_up "${QUORATE_DIR}" --members 1 --brokers 2 > /dev/null
+expect 0 "" topic create orders
+for n in {0..4}; do echo "record-${n}" | quorate produce orders > /dev/null; done
+# damage BROKER RECORD
+damage() {
+  local file at
+  file=$(echo "${QUORATE_DIR}/broker-$1"/data/data/orders-0/*.log)
+  at=$(grep --text --byte-offset --only-matching "record-$2" "${file}")
+  printf x | dd of="${file}" bs=1 seek="${at%:*}" conv=notrunc status=none
+}
+quorate cluster down > /dev/null
+damage 1 1
+damage 2 3
+expect 5 '"records":4,"added":4,"next_offset":1,*"missing":\[{"first":1,"last":1}\]' \
+  broker salvage "${QUORATE_DIR}/broker-1/data" --dlq "${SCRATCH}/one.db" --json
+expect 5 "offsets 1 to 1 were NOT saved*offsets 3 to 3 were NOT saved*pair.db: 5" \
+  broker salvage "${QUORATE_DIR}"/broker-*/data --dlq "${spool}"
+expect 0 "brokers at" cluster up
+expect 0 "" topic delete orders
+await 0 "" topic create orders
+expect 0 "5 sent again" dlq replay --spool "${spool}" --topic orders
+equal "$(printf 'record-%s\n' {0..4})" \
+  "$(quorate consume orders --until-end | sort)" "the records of two damaged logs"
 report

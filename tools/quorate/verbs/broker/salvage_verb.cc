@@ -19,6 +19,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "broker/dlq/spool.h"
 #include "broker/log/log_list.h"
 #include "broker/log/stored_log.h"
@@ -126,10 +127,17 @@ void PrintSalvagedLog(const Console& console, const broker::StoredLog& log,
   if (!result.damage.ok()) {
     json["damage"] = std::string(result.damage.message());
     json["end_offset"] = result.extent.end_offset;
-    if (result.next_offset < result.extent.end_offset) {
-      absl::StrAppend(&text, "; offsets ", result.next_offset, " to ",
-                      result.extent.end_offset - 1, " were NOT saved");
-    } else {
+    json["missing"] = Json::array();
+    std::vector<std::string> ranges;
+    for (const broker::OffsetRange& range : result.missing) {
+      json["missing"].push_back({{"first", range.first}, {"last", range.last}});
+      ranges.push_back(absl::StrCat(range.first, " to ", range.last));
+    }
+    if (!ranges.empty()) {
+      absl::StrAppend(&text, "; offsets ", absl::StrJoin(ranges, ", "),
+                      " were NOT saved");
+    }
+    if (ranges.empty() || result.extent.end_offset < 0) {
       absl::StrAppend(&text, "; records may be MISSING");
     }
     absl::StrAppend(&text, ": ", result.damage.message());
