@@ -194,7 +194,12 @@ TEST_F(FenceTest, DamageIsAnError) {
     files_.SetContent(path, bad);
     const auto fence = Fence::Open(files_, {"d", kOwn, false});
     EXPECT_TRUE(absl::IsDataLoss(fence.status())) << fence.status();
+    EXPECT_NE(fence.status().message().find("delete this file"),
+              std::string::npos);
+    EXPECT_EQ(files_.Content(path), bad);
   }
+  ASSERT_TRUE(files_.Remove(path).ok());
+  EXPECT_TRUE(Open()->Admit(Token(1)).ok());
 }
 
 }  // namespace

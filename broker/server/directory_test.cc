@@ -93,6 +93,9 @@ TEST_F(DirectoryTest, KeepsThePin) {
   EXPECT_EQ((*Directory::Open(files_, "d"))->pin().highest_zxid, 77);
   files_.SetContent("d/pin", "quorate-pin 1");
   EXPECT_TRUE(absl::IsDataLoss(Opened()));
+  EXPECT_NE(Opened().message().find("delete this file"), std::string::npos);
+  ASSERT_TRUE(files_.Remove("d/pin").ok());
+  EXPECT_EQ((*Directory::Open(files_, "d"))->pin().ensemble_id, kOne);
 }
 
 TEST_F(DirectoryTest, DamageIsAnError) {

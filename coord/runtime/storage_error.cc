@@ -159,7 +159,9 @@ absl::string_view Advice(StorageErrorKind kind) {
     case StorageErrorKind::kDiskFull:
       return "free disk space";
     case StorageErrorKind::kDamaged:
-      return "keep a copy, then replace this member: its peers hold the data";
+      return "keep a copy of the directory. Replace this member only if the "
+             "others have a quorum; otherwise see 'Too many members are "
+             "damaged' in docs/recovery.md";
     case StorageErrorKind::kCopied:
       return "a copied disk counts as another member: keep it, and join with "
              "another directory under a new id";

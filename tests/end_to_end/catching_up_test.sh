@@ -59,6 +59,7 @@ for id in 2 3; do
   await_exit "${pid[id]}"
   equal 3 "${exit_code}" "the exit code of member ${id}"
   await_text "m${id}.log" "no other member was found with a quorum"
+  await_text "m${id}.log" "otherwise see 'Too many members are damaged'"
 done
 equal "$(< before)" "$(cksum m[23]/log-* m[23]/state)" "the damaged files"
 stop 1

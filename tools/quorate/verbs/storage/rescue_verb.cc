@@ -130,8 +130,9 @@ absl::Status OpenError(const std::string& directory,
     case storage::StorageErrorKind::kDamaged:
       return LocalError(absl::StrCat(
           status.message(),
-          "; nothing was changed. Rescue another member, or restore a saved "
-          "snapshot: quorate snapshot restore --help"));
+          "; nothing was changed. `quorate snapshot from-log` may still read "
+          "this member's writes. Before you rescue another member or restore a "
+          "backup, see 'Too many members are damaged' in docs/recovery.md"));
     default:
       return AsLocal(status);
   }

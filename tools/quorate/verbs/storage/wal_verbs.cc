@@ -212,10 +212,11 @@ absl::Status RunVerify(Context& context, const std::string& directory) {
                                    " was written by another release: see "
                                    "above. Verify it with that release"));
   }
-  return LocalError(
-      absl::StrCat(directory,
-                   " is damaged: see above. Replace the member with a new, "
-                   "empty one; it gets the data from the other members"));
+  return LocalError(absl::StrCat(
+      directory,
+      " is damaged: see above. If the other members have a quorum, replace "
+      "this one with a new, empty one. Otherwise keep the directory, and see "
+      "'Too many members are damaged' in docs/recovery.md"));
 }
 
 }  // namespace
