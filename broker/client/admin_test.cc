@@ -44,6 +44,29 @@ TEST(AdminTest, RefusesBadOptions) {
       Admin::Create({.bootstrap = {"h:1"}}, 0).status()));
 }
 
+TEST(AdminTest, ALoneControllerMustProveItsOfficeToConfirmAnEnd) {
+  FakeCluster cluster(2);
+  cluster.AddTopic("t", 1);
+  cluster.SetLeader({"t", 0}, 2);
+  std::atomic<bool> is_deposed = false;
+  const auto admin = NewAdmin(cluster.Addresses(), "", 3'000);
+  // The only replica does not say which image it has.
+  cluster.SetFaultHook([&](FakeCluster::Method method, BrokerId broker) {
+    const bool fails =
+        (method == FakeCluster::Method::kMetadata && broker == 2) ||
+        (method == FakeCluster::Method::kFetchOffsets && is_deposed);
+    return FakeCluster::Fault{
+        .before = fails ? absl::UnavailableError("cut off") : absl::OkStatus()};
+  });
+  EXPECT_EQ(admin->ListOffset({"t", 0}, OffsetAt::kLatest).status(),
+            absl::OkStatus());
+  is_deposed = true;
+  const absl::Status refused =
+      admin->ListOffset({"t", 0}, OffsetAt::kLatest).status();
+  EXPECT_TRUE(Is(refused, ErrorKind::kNotReady)) << refused;
+  cluster.SetFaultHook(nullptr);
+}
+
 TEST(AdminTest, FindsTheControllerThroughAnyBroker) {
   FakeCluster cluster(3);
   cluster.SetController(3);
