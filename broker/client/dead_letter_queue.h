@@ -19,7 +19,9 @@ struct DeadLetter {
   // Of the message (message_id.h); also in the record's headers. Never empty.
   std::string message_id = {};
   std::string topic = {};
-  int32_t partition = -1;  // -1: none was chosen yet
+  // The one that its sender asked for, or in which a processor read it. -1: a
+  // replay chooses one.
+  int32_t partition = -1;
   // Key, value, headers and time, as they were given.
   Record record = {};
 

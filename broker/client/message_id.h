@@ -19,6 +19,9 @@ namespace quorate::broker {
 inline constexpr char kMessageIdHeader[] = "quorate-message-id";
 // Of a letter in a topic of dead letters: the topic that it was sent to.
 inline constexpr char kLetterTopicHeader[] = "quorate-dlq-topic";
+// Of a processor's dead letter whose partition was that of its key. A replay
+// removes the header, and chooses the partition again.
+inline constexpr char kPlacedByKeyHeader[] = "quorate-placed-by-key";
 
 // Empty: the record has none.
 inline std::string MessageIdOf(const Record& record) {

@@ -16,6 +16,7 @@
 #include "broker/client/dead_letter_queue.h"
 #include "broker/client/delivery.h"
 #include "broker/client/message_id.h"
+#include "broker/client/partitioner.h"
 #include "broker/client/producer.h"
 #include "broker/client/testing/fake_cluster.h"
 #include "broker/dlq/cut_letter.h"
@@ -208,6 +209,29 @@ TEST(ReplayTest, EndsAfterOnePageIfNoBrokerAnswers) {
   const auto result = Replay(*spool, *NewProducer(cluster), {.page = 1});
   EXPECT_EQ(result->failed, 1);
   EXPECT_EQ(spool->Stats()->waiting, 3);
+}
+
+TEST(ReplayTest, ALetterKeepsOnlyAPartitionThatItsSenderChose) {
+  FakeCluster cluster(1);
+  cluster.AddTopic("t", 4);
+  cluster.Inject(FakeCluster::Method::kProduce,
+                 {.before = BadRequest("refused")});
+  const auto spool = NewSpool();
+  const auto producer = NewProducer(cluster, spool);
+  const int32_t chosen = (PartitionOfKey("k", 61) + 1) % 4;
+  ASSERT_NE(PartitionOfKey("k", 61), PartitionOfKey("k", 4));
+  for (const Message& message :
+       {Message{.topic = "t", .record = {.key = "k"}},
+        Message{.topic = "t", .partition = chosen, .record = {.key = "k"}}}) {
+    ASSERT_EQ(producer->SendAndWait(message)->outcome,
+              DeliveryOutcome::kDeadLettered);
+  }
+  cluster.SetFaultHook(nullptr);
+  cluster.RemoveTopic("t");
+  cluster.AddTopic("t", 61);
+  ASSERT_EQ(Replay(*spool, *NewProducer(cluster), {})->done, 2);
+  EXPECT_EQ(cluster.Log({"t", PartitionOfKey("k", 61)}).size(), 1u);
+  EXPECT_EQ(cluster.Log({"t", chosen}).size(), 1u);
 }
 
 TEST(ReplayTest, ManyLettersThatAreRefusedHoldUpNoOthers) {

@@ -31,8 +31,12 @@ void SetMessageId(std::string id, Record& record) {
 
 Message MessageOf(const DeadLetter& letter, const std::string& to_topic) {
   Message message = {.topic = letter.topic, .record = letter.record};
-  // The present: by its own time retention might remove it at once.
+  // The present: by its own time, a broker of 0.22.0 might remove it at once.
   message.record.timestamp_ms = 0;
+  const bool is_placed_by_key =
+      std::erase_if(message.record.headers, [](const RecordHeader& header) {
+        return header.name == kPlacedByKeyHeader;
+      }) > 0;
   if (!to_topic.empty()) {
     message.topic = to_topic;
     // One message id is one message of one topic: there it may be another's.
@@ -40,8 +44,7 @@ Message MessageOf(const DeadLetter& letter, const std::string& to_topic) {
       SetMessageId(absl::StrCat(letter.message_id, " from ", letter.topic),
                    message.record);
     }
-  } else if (letter.partition >= 0) {
-    // Where it would have stood: there its key's others are.
+  } else if (letter.partition >= 0 && !is_placed_by_key) {
     message.partition = letter.partition;
   }
   return message;
