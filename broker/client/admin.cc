@@ -1,5 +1,6 @@
 #include "broker/client/admin.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <limits>
 #include <map>
@@ -14,8 +15,10 @@
 #include "broker/client/client_options.h"
 #include "broker/client/clock.h"
 #include "broker/client/cluster.h"
+#include "broker/client/cluster_view.h"
 #include "broker/client/group_member.h"
 #include "broker/client/list_offset.h"
+#include "broker/client/offset_check.h"
 #include "broker/client/timeouts.h"
 #include "broker/client/topic_partition.h"
 #include "broker/error/broker_error.h"
@@ -82,6 +85,24 @@ absl::Status DeleteById(Cluster& cluster, const std::string& name,
         return ToGrpc(absl::NotFoundError(answer.error_message()));
       },
       repeated);
+}
+
+// A commit needs only the controller, so a missing leader does not fail it. The
+// group's next reader then adds the epoch.
+Epochs FindEpochs(Cluster& cluster, Offsets offsets,
+                  const std::map<std::string, uint64_t>& topic_ids,
+                  int64_t deadline_ms) {
+  const auto image = cluster.Refresh(deadline_ms);
+  if (!image.ok()) return {};
+  std::erase_if(offsets, [&](const auto& entry) {
+    const TopicPartition& where = entry.first;
+    const auto id = topic_ids.find(where.topic);
+    return !LeaderAddress(**image, where.topic, where.partition).ok() ||
+           (id != topic_ids.end() &&
+            id->second != (*image)->topics.at(where.topic).topic_id);
+  });
+  return CheckOffsets(cluster, std::move(offsets), {}, topic_ids, deadline_ms)
+      .epochs;
 }
 
 MetadataView ViewOf(MetadataAnswer answer) {
@@ -282,8 +303,13 @@ absl::Status Admin::CommitOffsets(
     const std::string& group, const std::map<TopicPartition, int64_t>& offsets,
     const std::map<std::string, uint64_t>& topic_ids, bool rewind) {
   const int64_t deadline = Deadline();
-  const absl::Status status = broker::CommitOffsets(
-      *cluster_, group, Membership(), offsets, topic_ids, rewind, deadline);
+  const Epochs epochs =
+      FindEpochs(*cluster_, offsets, topic_ids,
+                 MonotonicMs() + std::min(timeout_ms_ / 2,
+                                          cluster_->options().call_timeout_ms));
+  const absl::Status status =
+      broker::CommitOffsets(*cluster_, group, Membership(), offsets, topic_ids,
+                            rewind, deadline, epochs);
   if (!status.ok()) return status;
   // What is of a former topic was passed over, and no more is said of it.
   const auto image = cluster_->Refresh(deadline);

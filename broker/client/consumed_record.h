@@ -17,6 +17,7 @@ struct ConsumedRecord {
   // Its place in the producer's sequence; 0 and -1: of none.
   uint64_t producer_id = 0;
   int32_t sequence = -1;
+  int32_t partition_count = 0;  // of its topic; 0: not known
 };
 
 }  // namespace quorate::broker

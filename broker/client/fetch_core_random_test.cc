@@ -396,6 +396,27 @@ TEST_F(FormerLeaderTest, IsNotBelievedThatRecordsWereLost) {
   EXPECT_TRUE(Is(core_.error(), ErrorKind::kOffsetOutOfRange)) << core_.error();
 }
 
+// A lagging leader cannot vouch for an offset, and a former one has an older
+// epoch than the records that were read.
+TEST(FetchCoreTest, AnOffsetGetsOnlyAnEpochThatCoversIt) {
+  FetchCore core({}, 1);
+  core.Assign({{{"t", 0}, 5}});
+  core.OnImage(OnePartition(), 0);
+  const auto epoch_after = [&](int64_t high_watermark, int32_t leader_epoch) {
+    core.OnFetched(
+        core.TakeOutput(0).calls.at(0).id, absl::OkStatus(),
+        {{.high_watermark = high_watermark, .leader_epoch = leader_epoch}}, 0);
+    return core.ReadInEpoch({"t", 0}, 5);
+  };
+  EXPECT_EQ(epoch_after(4, 2), -1);
+  EXPECT_EQ(epoch_after(5, 7), 7);
+  EXPECT_EQ(epoch_after(5, 3), 7);
+  ASSERT_TRUE(core.Seek({"t", 0}, 2));
+  EXPECT_EQ(core.TakeOutput(0).calls.at(0).partitions.at(0).read_in_epoch, 7);
+  ASSERT_TRUE(core.Seek({"t", 0}, 9));
+  EXPECT_EQ(core.ReadInEpoch({"t", 0}, 9), -1);
+}
+
 TEST(FetchCoreTest, AFullPartitionDoesNotWaitForAnIdleOne) {
   FetchCore core({.wait_ms = 500, .max_buffered_bytes = 1}, 1);
   core.Assign({{{"t", 0}, 0}, {{"t", 1}, 0}});

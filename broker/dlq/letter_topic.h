@@ -7,7 +7,9 @@
 // looked at until the topic's retention removes it.
 //
 // Blocks, with a time-out of its own for each call. Errors are those of the
-// brokers, and as told. Not thread-safe.
+// brokers, and as told. Every call fails with OffsetOutOfRange if a log has
+// lost records below the group's offset, because new letters would be skipped.
+// Not thread-safe.
 
 #ifndef QUORATE_BROKER_DLQ_LETTER_TOPIC_H_
 #define QUORATE_BROKER_DLQ_LETTER_TOPIC_H_
@@ -108,6 +110,8 @@ class LetterTopic {
                                                         int64_t max_records);
   absl::StatusOr<Extent> FindExtent(Consumer& consumer);
   absl::StatusOr<Extent> FindExtent();
+  // OffsetOutOfRange: a log has lost dead letters that were already handled.
+  absl::Status CheckNoLoss(Consumer& consumer, const Extent& extent) const;
   // NoLetter: there is none.
   absl::StatusOr<Span> SpanOf(const Spans& spans, int32_t partition,
                               int64_t offset) const;

@@ -16,6 +16,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
+#include "broker/client/admin.h"
 #include "broker/client/dead_letter_queue.h"
 #include "broker/client/message_id.h"
 #include "broker/client/producer.h"
@@ -81,6 +82,29 @@ class LetterTopicTest : public testing::Test {
   FakeCluster main_{1};
   FakeCluster spare_{1, "ensemble-id-0002"};
 };
+
+TEST_F(LetterTopicTest, NewLettersInThePlaceOfLostOnesAreNotSkipped) {
+  main_.AddTopic("t", 1);
+  Fill(2);
+  for (const bool drops : {false, true}) {
+    ASSERT_EQ(drops ? *Letters().DropAll() : Replay()->done, drops ? 3 : 2);
+    spare_.ShortenLog({"dead", 0}, 0);
+    ASSERT_TRUE(Queue()->Put({Letter(7), Letter(8), Letter(9)}).ok());
+    for (const absl::Status& refused :
+         {Replay().status(), Letters().Count().status(),
+          Letters().DropAll().status()}) {
+      EXPECT_TRUE(Is(refused, ErrorKind::kOffsetOutOfRange)) << refused;
+      EXPECT_TRUE(
+          std::string(refused.message()).ends_with("--partition 0 --to 0`"))
+          << refused;
+    }
+    const auto admin = *Admin::Create({.bootstrap = spare_.Addresses()});
+    ASSERT_TRUE(
+        admin->CommitOffsets("quorate-dlq-dead", {{{"dead", 0}, 0}}, {}, true)
+            .ok());
+    EXPECT_EQ(Letters().Count()->waiting, 3);
+  }
+}
 
 TEST_F(LetterTopicTest, NoCallWaitsForEverForAPartitionThatCannotBeRead) {
   Fill(1);

@@ -101,9 +101,11 @@ void FakeCluster::RemoveTopic(const std::string& name) {
     return entry.first.topic == name;
   });
   for (auto& [id, group] : groups_) {
-    std::erase_if(group.offsets, [&name](const auto& entry) {
+    const auto is_gone = [&name](const auto& entry) {
       return entry.first.topic == name;
-    });
+    };
+    std::erase_if(group.offsets, is_gone);
+    std::erase_if(group.epochs, is_gone);
   }
   Changed();
 }
@@ -132,6 +134,19 @@ void FakeCluster::SetLogStart(const TopicPartition& partition, int64_t offset) {
   const std::lock_guard<std::mutex> lock(mutex_);
   partitions_.at(partition).start = offset;
   changed_.notify_all();
+}
+
+void FakeCluster::ShortenLog(const TopicPartition& partition, int64_t offset) {
+  const std::lock_guard<std::mutex> lock(mutex_);
+  Partition& log = partitions_.at(partition);
+  while (log.end > offset) {
+    log.end = ReadBatchHeader(log.batches.back())->base_offset;
+    log.batches.pop_back();
+  }
+  ++image_.topics.at(partition.topic)
+        .partitions.at(static_cast<size_t>(partition.partition))
+        .leader_epoch;
+  Changed();
 }
 
 void FakeCluster::ForgetMembers(const std::string& group) {

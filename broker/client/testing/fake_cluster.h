@@ -72,6 +72,8 @@ class FakeCluster {
   void SetController(BrokerId id);
   // Forgets everything below this offset.
   void SetLogStart(const TopicPartition& partition, int64_t offset);
+  // Loses the batches from this offset on, and begins a new leader epoch.
+  void ShortenLog(const TopicPartition& partition, int64_t offset);
   // As if all sessions of its members had run out.
   void ForgetMembers(const std::string& group);
   // This broker loses the ensemble: it shows the image of now from here on.
@@ -109,6 +111,7 @@ class FakeCluster {
     int next_member = 1;
     std::map<std::string, Member> members;
     std::map<TopicPartition, int64_t> offsets;
+    std::map<TopicPartition, int32_t> epochs;
   };
 
   Partition* Find(const TopicPartition& partition);

@@ -1,7 +1,6 @@
 // Consumer groups of a FakeCluster: a member that comes or goes begins a
 // rebalance, which ends when all others have joined again.
 
-#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <string>
@@ -158,10 +157,13 @@ grpc::Status FakeCluster::Node::CommitOffsets(
                topic->second.topic_id != offset.topic_id())) {
             continue;
           }
-          int64_t& committed =
-              group.offsets[{offset.topic(), offset.partition()}];
-          committed = request->rewind() ? offset.offset()
-                                        : std::max(committed, offset.offset());
+          const TopicPartition where = {offset.topic(), offset.partition()};
+          int64_t& committed = group.offsets[where];
+          if (!request->rewind() && offset.offset() < committed) continue;
+          committed = offset.offset();
+          group.epochs.erase(where);
+          if (offset.has_read_in_epoch())
+            group.epochs[where] = offset.read_in_epoch();
         }
         return absl::OkStatus();
       });
@@ -172,9 +174,11 @@ grpc::Status FakeCluster::Node::FetchOffsets(
     v1::FetchOffsetsResponse* response) {
   return ServeAsController(
       Method::kFetchOffsets, request->header(), [&](Lock&) {
-        for (const auto& [partition, offset] :
-             cluster_.groups_[request->group()].offsets) {
+        const FakeCluster::Group& group = cluster_.groups_[request->group()];
+        for (const auto& [partition, offset] : group.offsets) {
           v1::CommittedOffset& wire = *response->add_offsets();
+          if (group.epochs.contains(partition))
+            wire.set_read_in_epoch(group.epochs.at(partition));
           wire.set_topic(partition.topic);
           wire.set_partition(partition.partition);
           wire.set_offset(offset);

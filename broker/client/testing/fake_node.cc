@@ -42,6 +42,15 @@ grpc::Status AnswerWith(const absl::Status& fault) {
                       std::string(fault.message()));
 }
 
+int64_t EndOfEpoch(const std::vector<std::string>& batches, int32_t epoch) {
+  int64_t end = 0;
+  for (const std::string& batch : batches) {
+    const BatchHeader header = *ReadBatchHeader(batch);
+    if (header.leader_epoch <= epoch) end = header.next_offset();
+  }
+  return end;
+}
+
 }  // namespace
 
 FakeCluster::Node::Node(FakeCluster& cluster, BrokerId id)
@@ -177,7 +186,9 @@ absl::StatusOr<v1::ProduceResult> FakeCluster::Node::Append(
     if (taken.size() > kRemembered) taken.erase(taken.begin());
   }
   std::string batch = sent.batch();
-  StampBatch(&batch, partition.end, 1);
+  StampBatch(
+      &batch, partition.end,
+      cluster_.image_.Find(sent.topic(), sent.partition())->leader_epoch);
   result.set_base_offset(partition.end);
   partition.end += header->record_count;
   partition.batches.push_back(std::move(batch));
@@ -221,6 +232,13 @@ bool FakeCluster::Node::FillFetch(const v1::FetchRequest& request,
     absl::Status status = led.status();
     if (led.ok() && !IsMeant(wanted.topic(), wanted.topic_id())) {
       status = BrokerError(ErrorKind::kNotReady, "it was made again");
+    } else if (led.ok() && wanted.has_read_in_epoch() &&
+               EndOfEpoch((*led)->batches, wanted.read_in_epoch()) <
+                   wanted.offset()) {
+      result.mutable_divergence()->set_end_offset(
+          EndOfEpoch((*led)->batches, wanted.read_in_epoch()));
+      found = true;
+      continue;
     } else if (led.ok() && (wanted.offset() < (*led)->start ||
                             wanted.offset() > (*led)->end)) {
       status = BrokerError(ErrorKind::kOffsetOutOfRange, "no such offset");
@@ -232,6 +250,8 @@ bool FakeCluster::Node::FillFetch(const v1::FetchRequest& request,
       continue;
     }
     const Partition& partition = **led;
+    result.set_leader_epoch(
+        cluster_.image_.Find(wanted.topic(), wanted.partition())->leader_epoch);
     result.set_high_watermark(partition.end);
     result.set_log_start_offset(partition.start);
     for (const std::string& batch : partition.batches) {
