@@ -24,11 +24,13 @@
 #include "broker/client/consumed_record.h"
 #include "broker/client/consumer.h"
 #include "broker/client/message_id.h"
+#include "broker/client/partitioner.h"
 #include "broker/client/producer.h"
 #include "broker/client/testing/fake_cluster.h"
 #include "broker/dlq/replay.h"
 #include "broker/dlq/spool.h"
 #include "broker/dlq/sqlite.h"
+#include "broker/error/broker_error.h"
 #include "broker/image/cluster_image.h"
 #include "broker/processor/processor.h"
 #include "coord/client/error.h"
@@ -282,11 +284,13 @@ TEST_F(RunTest, CanBeStoppedBetweenRecords) {
   ASSERT_TRUE(producer->Close(30'000).ok());
   ASSERT_TRUE(Run(3).ok());
   EXPECT_EQ(processor_->stats().processed, 3);
+  EXPECT_EQ(cluster_.CommittedOffset("g", {"t", 0}), 3);
   // By now several share a transaction.
   for (const int64_t count : {100, 101, 200}) {
     ASSERT_TRUE(Run(count).ok());
     EXPECT_EQ(processor_->stats().processed, count);
     EXPECT_EQ(EffectList().size(), static_cast<size_t>(count));
+    EXPECT_EQ(cluster_.CommittedOffset("g", {"t", 0}), count);
   }
 }
 
@@ -352,6 +356,45 @@ TEST_F(RunTest, PoisonGoesToTheSpoolAndComesBack) {
   EXPECT_EQ(Replay(*spool_, *producer, {})->done, 1);
   ASSERT_TRUE(Run(3).ok());
   EXPECT_EQ(Effects(), (std::multiset<std::string>{"a", "b", "c"}));
+}
+
+TEST_F(RunTest, PoisonFollowsItsKeyUnlessItsSenderChoseAPartition) {
+  cluster_.AddTopic("t", 4);
+  poison_ = "poison";
+  const int32_t chosen = (PartitionOfKey("k", 4) + 1) % 4;
+  const int32_t by_key = PartitionOfKey("k", 61);
+  ASSERT_GE(by_key, 4);
+  Message message = {.topic = "t", .record = {.key = "k", .value = poison_}};
+  ASSERT_TRUE(NewProducer(false)->SendAndWait(message).ok());
+  message.partition = chosen;
+  ASSERT_TRUE(NewProducer(false)->SendAndWait(message).ok());
+  ASSERT_TRUE(
+      RunUntil([this] { return processor_->stats().dead_lettered == 2; }).ok());
+  cluster_.RemoveTopic("t");
+  cluster_.AddTopic("t", 61);
+  ASSERT_EQ(Replay(*spool_, *NewProducer(false), {})->done, 2);
+  EXPECT_EQ(cluster_.Log({"t", chosen}).size(), 1u);
+  ASSERT_EQ(cluster_.Log({"t", by_key}).size(), 1u);
+  EXPECT_EQ(cluster_.Log({"t", by_key})[0].headers.size(), 1u) << "its id";
+}
+
+TEST_F(RunTest, ALogThatHasLostProcessedRecordsStopsEveryRun) {
+  cluster_.AddTopic("t", 1);
+  const auto send = [this](int count) {
+    const auto producer = NewProducer(false);
+    for (int i = 0; i < count; ++i)
+      ASSERT_TRUE(
+          producer->SendAndWait({.topic = "t", .record = {.value = "v"}}).ok());
+  };
+  send(3);
+  ASSERT_TRUE(Run(3).ok());
+  cluster_.ShortenLog({"t", 0}, 1);
+  send(5);
+  for (int run = 0; run < 2; ++run) {
+    const absl::Status status = Run(4);
+    EXPECT_TRUE(Is(status, ErrorKind::kOffsetOutOfRange)) << status;
+  }
+  EXPECT_EQ(processor_->stats().processed, 3);
 }
 
 TEST_F(RunTest, AMovedDatabaseHasWhatWasProcessed) {
@@ -584,6 +627,26 @@ TEST_F(TwoClustersTest, NoClusterInheritsTheOlderPositionOfADeletedTopic) {
   EXPECT_EQ(Read(recreated), "c");
   Fill(second_, "xyz");
   EXPECT_EQ(Read(second_), "(other)xyz");
+}
+
+TEST_F(TwoClustersTest, ThePositionInADeletedTopicHidesNoExpiredRecords) {
+  Fill(first_, "abcdefgh");
+  EXPECT_EQ(Read(first_), "abcdefgh");
+  first_.RemoveTopic("t");
+  Fill(first_, "x");
+  EXPECT_EQ(Read(first_), "x");
+  second_.AddTopic("takes-the-first-id", 1);
+  Fill(second_, "xyz");
+  second_.SetLogStart({"t", 0}, 2);
+  EXPECT_EQ(Read(second_), "(lost 1)z");
+}
+
+TEST_F(TwoClustersTest, RetentionOfTheLastProcessedRecordIsNoLoss) {
+  Fill(first_, "ab");
+  EXPECT_EQ(Read(first_), "ab");
+  Fill(first_, "c");
+  first_.SetLogStart({"t", 0}, 2);
+  EXPECT_EQ(Read(first_), "c");
 }
 
 TEST_F(TwoClustersTest, AnOlderPositionSurvivesAProducersFastClock) {

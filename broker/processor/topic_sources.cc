@@ -53,6 +53,10 @@ int64_t LatestEvidenceMs(const ForeignPosition& position) {
 
 }  // namespace
 
+bool ProcessedRecord::Is(const ConsumedRecord& record) const {
+  return record.offset == offset && FingerprintOf(record) == fingerprint;
+}
+
 absl::Status TopicSources::Load() {
   RETURN_IF_ERROR(db_.Execute(kSourceTables));
   // The first rows are for topics that only an older release has read.
@@ -147,9 +151,24 @@ absl::Status TopicSources::SaveFingerprint(uint64_t topic_id,
   return save.Bind(5, record.offset + 1).Bind(6, FingerprintOf(record)).Run();
 }
 
+absl::StatusOr<std::optional<ProcessedRecord>> TopicSources::LastProcessed(
+    uint64_t topic_id, const TopicPartition& partition) {
+  constexpr char kQuery[] = R"sql(
+SELECT next_offset - 1, fingerprint
+FROM quorate_positions JOIN quorate_fingerprints
+  USING (consumer_group, topic, partition, next_offset)
+WHERE consumer_group = ?1 AND topic = ?2 AND topic_id = ?3 AND topic_key = ?3
+  AND partition = ?4)sql";
+  ASSIGN_OR_RETURN(auto row, Prepare(kQuery, topic_id, partition));
+  ASSIGN_OR_RETURN(const bool found, row.Step());
+  if (!found) return std::nullopt;
+  return ProcessedRecord{row.Int(0), row.Int(1)};
+}
+
 absl::StatusOr<std::vector<ForeignPosition>> TopicSources::ForeignPositions(
     uint64_t topic_id, const TopicPartition& partition) {
-  // The ids may differ: adoption renumbers a topic that the backup lacks.
+  // The ids may differ: adoption renumbers a topic that the backup lacks. A
+  // topic was deleted if its ensemble has had a later one of that name.
   constexpr char kQuery[] = R"sql(
 SELECT p.next_offset, other.topic_id = own.topic_id, f.fingerprint,
   other.selected_ms, other.topic_key
@@ -163,6 +182,10 @@ LEFT JOIN quorate_fingerprints f
   ON (f.consumer_group, f.topic, f.topic_key, f.partition, f.next_offset)
    = (?1, ?2, other.topic_key, ?4, p.next_offset)
 WHERE (own.consumer_group, own.topic, own.topic_key) = (?1, ?2, ?3)
+  AND NOT EXISTS (SELECT 1 FROM quorate_sources later
+    WHERE (later.consumer_group, later.topic) = (?1, ?2)
+      AND later.ensemble_id = other.ensemble_id
+      AND later.topic_id > other.topic_id AND other.topic_id != own.topic_id)
 ORDER BY p.next_offset DESC)sql";
   ASSIGN_OR_RETURN(auto rows, Prepare(kQuery, topic_id, partition));
   std::vector<ForeignPosition> positions;

@@ -5,7 +5,8 @@
 // The first ensemble's key is the id itself, as in databases of 0.14.0.
 //
 // Brokers that adopt a new ensemble keep their logs. To recognise such a log,
-// the database has a fingerprint of the record before each position.
+// or one that has lost records, the database has a fingerprint of the record
+// before each position.
 //
 // Errors are those of Sqlite. Not thread-safe.
 
@@ -38,6 +39,14 @@ struct ForeignPosition {
   std::optional<int64_t> fingerprint = {};
 };
 
+// Identifies the last record that the group has processed in a partition.
+struct ProcessedRecord {
+  int64_t offset = 0;
+  int64_t fingerprint = 0;
+
+  bool Is(const ConsumedRecord& record) const;
+};
+
 class TopicSources {
  public:
   // `db` must outlive it.
@@ -54,7 +63,11 @@ class TopicSources {
   // Call it in the transaction that moves the position past `record`.
   absl::Status SaveFingerprint(uint64_t topic_id, const ConsumedRecord& record);
 
-  // The highest comes first.
+  // Returns nothing if there is no position, or 0.14.0 has written it.
+  absl::StatusOr<std::optional<ProcessedRecord>> LastProcessed(
+      uint64_t topic_id, const TopicPartition& partition);
+
+  // The highest comes first. Those in deleted topics are left out.
   absl::StatusOr<std::vector<ForeignPosition>> ForeignPositions(
       uint64_t topic_id, const TopicPartition& partition);
   // Whether the fingerprint or a remembered id proves that `record` is of the
