@@ -107,6 +107,11 @@ await 0 tick consume wide --group earliest --max 1
 await 3 "tick*Timeout: the last offsets may not have been committed*skip records: wide/" \
   consume wide --group partial --from latest --max 1 --timeout 2s
 expect 0 tick consume wide --group portions --from latest --max 1
+# Nor does one whose reader has left, so that it commits nothing more.
+{ quorate consume wide --group unread --from latest --timeout 2s 2> unread.out ||
+  echo "$?" > unread.code; } | head --lines=1 > /dev/null
+equal 3 "$(< unread.code)" "the exit code without a start"
+await_text unread.out "group unread may have no start in wide/"
 kill -TERM "${ticker}"
 await_exit "${ticker}"
 report

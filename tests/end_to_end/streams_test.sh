@@ -112,6 +112,23 @@ next=$(quorate consume orders --max 1 --group limited)
 exits 0 quorate consume orders --until-end --group whole > file
 cmp numbers file || fail "the group has not written all records"
 equal "" "$(quorate consume orders --until-end --group whole)" "the second run"
+# It commits nothing unless the file is synced.
+: > file
+exits 5 strace --output=/dev/null --trace-path="${PWD}/file" --trace=fdatasync \
+  --inject=fdatasync:error=EIO:when=1 "${QUORATE}" consume orders --until-end \
+  --group unsynced >> file 2> said
+says said "cannot write to standard output"
+[[ -n "$(quorate consume orders --until-end --group unsynced)" ]] ||
+  fail "the group has committed records that were not synced"
+# A close would release a POSIX lock, so there is none before the last write.
+: > file
+exits 0 strace --output=calls --trace-path="${PWD}/file" --trace=write,writev,close \
+  python3 -c 'import fcntl, os, sys
+fcntl.lockf(1, fcntl.LOCK_EX)
+os.execv(sys.argv[1], sys.argv[1:])' "${QUORATE}" consume orders --until-end \
+  --group locked >> file
+equal "write close" "$(grep --only-matching '^\(write\|close\)' calls | uniq | xargs)" \
+  "the calls under a lock"
 
 # on_fuse [STRACE_OPTION...] PROGRAM ARGUMENT...: runs a program into `object`,
 # which seems to be on FUSE, and logs what is done to that file in `calls`.

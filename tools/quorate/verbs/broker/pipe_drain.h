@@ -8,8 +8,9 @@
 namespace quorate::tools {
 
 // Returns when the pipe `fd` is empty, its reader is gone or `interrupt` has
-// come; at once if `fd` is no pipe. Unlike AwaitReader() it does not delay a
-// fast reader, and does not say whether the reader stays.
+// come; at once if `fd` is neither a pipe nor a Unix socket. Unlike
+// AwaitReader() it does not delay a fast reader, and does not say whether the
+// reader stays.
 void AwaitEmptyPipe(int fd, const Interrupt& interrupt);
 
 }  // namespace quorate::tools
