@@ -1,8 +1,10 @@
-// A real controller whose syncs never return.
+// A real broker whose syncs never return.
 
 #include <csignal>
+#include <cstdint>
 #include <memory>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_join.h"
 #include "absl/time/time.h"
 #include "broker/image/znodes.h"
@@ -53,6 +55,37 @@ TEST(BrokerdHungDiskTest, TheControllerWorksOnButDoesNotRegisterAgain) {
   newcomer.Start();
   ASSERT_TRUE(newcomer.WaitUntilReady()) << newcomer.process().Stderr();
   EXPECT_FALSE(is_registered());
+}
+
+TEST(BrokerdHungDiskTest, ALeaderGivesUpItsPartitionsAndLogsWhy) {
+  Ensemble ensemble(1);
+  TestBroker healthy(1, ensemble.endpoints());
+  TestBroker hung(2, ensemble.endpoints());
+  ASSERT_EQ(healthy.Format({"--bootstrap"}), 0);
+  ASSERT_EQ(hung.Format(), 0);
+  healthy.Start();
+  ASSERT_TRUE(healthy.WaitUntilReady()) << healthy.process().Stderr();
+  const auto disk =
+      faults::Control::Make(testing::TempDir() + "/leader.control").value();
+  hung.Serve({"--endpoints", absl::StrJoin(ensemble.endpoints(), ","),
+              "--replica-lag-ms", "5000"},
+             disk->Environment({.library = "tests/faults/preload/libfaulty.so",
+                                .directory = hung.directory(),
+                                .source_address = ""}));
+  ASSERT_TRUE(hung.WaitUntilReady()) << hung.process().Stderr();
+  const TopicState topic = healthy.CreateTopic("t", 2).value();
+  const int32_t partition = topic.partitions[0].leader == hung.id() ? 0 : 1;
+  const uint64_t producer = hung.InitProducer().value();
+  ASSERT_TRUE(Eventually(
+      [&] { return hung.Produce("t", partition, producer, 0, "a").ok(); }));
+
+  disk->SetSyncDelay(absl::Hours(1));
+  EXPECT_FALSE(hung.Produce("t", partition, producer, 1, "b").ok());
+  EXPECT_TRUE(Eventually(
+      [&] { return healthy.Metric("quorate_broker_partitions_led") == 2; }));
+  EXPECT_TRUE(Eventually([&] {
+    return absl::StrContains(hung.process().Stderr(), "the disk hangs");
+  }));
 }
 
 }  // namespace
