@@ -237,7 +237,8 @@ absl::StatusOr<int32_t> Admin::ElectPreferred() {
 
 absl::Status Admin::Reassign(
     const std::string& name, uint64_t topic_id,
-    const std::map<int32_t, std::vector<BrokerId>>& replicas) {
+    const std::map<int32_t, std::vector<BrokerId>>& replicas,
+    const std::map<int32_t, std::vector<BrokerId>>& expected) {
   return cluster_->CallController(
       Deadline(), [&](const ChannelPtr& channel, grpc::ClientContext& context) {
         v1::ReassignRequest request;
@@ -249,6 +250,11 @@ absl::Status Admin::Reassign(
           v1::PartitionReplicas& wire = *request.add_partitions();
           wire.set_partition(partition);
           wire.mutable_replicas()->Add(ids.begin(), ids.end());
+          if (const auto from = expected.find(partition);
+              from != expected.end()) {
+            wire.mutable_expected_replicas()->Add(from->second.begin(),
+                                                  from->second.end());
+          }
         }
         return v1::Topics::NewStub(channel)->Reassign(&context, request,
                                                       &response);

@@ -75,9 +75,11 @@ class Admin {
   absl::StatusOr<int32_t> ElectPreferred();
   // Starts to move partitions to these replicas; the controller adds the new
   // ones before it removes the old. NoTopic, BadRequest, NotEnoughBrokers.
+  // TargetChanged: a partition no longer has its target in `expected`.
   absl::Status Reassign(
       const std::string& name, uint64_t topic_id,
-      const std::map<int32_t, std::vector<BrokerId>>& replicas);
+      const std::map<int32_t, std::vector<BrokerId>>& replicas,
+      const std::map<int32_t, std::vector<BrokerId>>& expected = {});
 
   // The newest that any broker has.
   absl::StatusOr<MetadataView> Metadata();

@@ -83,10 +83,11 @@ int32_t CountRemaining(const ClusterState& cluster, BrokerId broker);
 using Reassignment = std::map<int32_t, std::vector<BrokerId>>;
 // The first step of a move: the wanted replicas, followed by the other present
 // ones. PlanLeaders() finishes it. NoTopic, BadRequest, NotEnoughBrokers;
-// NotReady: a broker that it involves has not answered yet.
+// NotReady: a broker that it involves has not answered yet. TargetChanged: a
+// partition in `expected` is headed neither there nor to its wanted replicas.
 absl::StatusOr<std::vector<PartitionChange>> PlanReassignment(
     const ClusterState& cluster, const std::string& topic, uint64_t topic_id,
-    const Reassignment& wanted);
+    const Reassignment& wanted, const Reassignment& expected = {});
 
 // A leader asks for another ISR.
 struct IsrRequest {

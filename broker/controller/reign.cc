@@ -179,10 +179,11 @@ void Reign::ElectPreferred(const Done<int32_t>& done) {
 }
 
 void Reign::Reassign(const std::string& name, uint64_t topic_id,
-                     const Reassignment& wanted, const Done<bool>& done) {
+                     const Reassignment& wanted, const Reassignment& expected,
+                     const Done<bool>& done) {
   if (absl::Status s = store_.CheckReady(); !s.ok()) return done(s);
   const absl::StatusOr<std::vector<PartitionChange>> changes =
-      PlanReassignment(store_.state(), name, topic_id, wanted);
+      PlanReassignment(store_.state(), name, topic_id, wanted, expected);
   if (!changes.ok()) return done(changes.status());
   if (absl::Status s = store_.Commit(*changes); !s.ok())
     return done(store_.ReplyFor(s));

@@ -60,7 +60,8 @@ class Reign {
   void ElectPreferred(const Done<int32_t>& done);
   // Answers once the move has begun. Errors of PlanReassignment().
   void Reassign(const std::string& name, uint64_t topic_id,
-                const Reassignment& wanted, const Done<bool>& done);
+                const Reassignment& wanted, const Reassignment& expected,
+                const Done<bool>& done);
   // Answers how many remain, once the others were told.
   void Resign(BrokerId broker, uint64_t broker_epoch,
               const Done<int32_t>& done);

@@ -79,6 +79,8 @@ constexpr auto kRows = std::to_array<Row>({
      absl::StatusCode::kFailedPrecondition, Retry::kNever},
     {ErrorKind::kNoGroup, "NoGroup", absl::StatusCode::kNotFound,
      Retry::kNever},
+    {ErrorKind::kTargetChanged, "TargetChanged", absl::StatusCode::kAborted,
+     Retry::kNever},
 });
 
 const Row& RowOf(ErrorKind kind) {

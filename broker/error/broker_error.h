@@ -41,6 +41,7 @@ enum class ErrorKind {
   kUnknownMember,
   kGroupNotEmpty,
   kNoGroup,
+  kTargetChanged,
 };
 
 // "NotLeader" and so on: the kind as it stands on the wire.

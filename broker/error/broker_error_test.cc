@@ -9,7 +9,7 @@ namespace quorate::broker {
 namespace {
 
 TEST(BrokerErrorTest, EveryKindIsItself) {
-  for (int i = 0; i <= static_cast<int>(ErrorKind::kNoGroup); ++i) {
+  for (int i = 0; i <= static_cast<int>(ErrorKind::kTargetChanged); ++i) {
     const auto kind = static_cast<ErrorKind>(i);
     const absl::Status status = BrokerError(kind, "why", "host:1");
     EXPECT_TRUE(Is(status, kind)) << i;

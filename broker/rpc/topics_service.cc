@@ -109,15 +109,19 @@ class TopicsService final : public CheckedService<v1::Topics> {
     if (status.ok()) status = CheckTopicName(request->name());
     if (!status.ok()) return Finish(context, status);
     Reassignment wanted;
+    Reassignment expected;
     for (const v1::PartitionReplicas& one : request->partitions()) {
       wanted[one.partition()] = {one.replicas().begin(), one.replicas().end()};
+      const auto& from = one.expected_replicas();
+      if (!from.empty()) expected[one.partition()] = {from.begin(), from.end()};
     }
     grpc::ServerUnaryReactor* call = context->DefaultReactor();
     const auto reply = [call](const absl::StatusOr<bool>& done) {
       call->Finish(ToGrpc(done.status()));
     };
     membership_.RunAsController(reply, [=](Reign& reign) {
-      reign.Reassign(request->name(), request->topic_id(), wanted, reply);
+      reign.Reassign(request->name(), request->topic_id(), wanted, expected,
+                     reply);
     });
     return call;
   }

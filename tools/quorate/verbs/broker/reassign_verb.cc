@@ -17,9 +17,11 @@
 #include "absl/time/time.h"
 #include "broker/client/admin.h"
 #include "broker/client/topic_partition.h"
+#include "broker/error/broker_error.h"
 #include "broker/image/cluster_image.h"
 #include "coord/base/status_macros.h"
 #include "coord/runtime/command_line.h"
+#include "tools/common/cancellation.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
 #include "tools/common/interrupt.h"
@@ -112,22 +114,45 @@ absl::Status AwaitMoves(Context& context, broker::Admin& admin,
       hint);
 }
 
+// Plans the moves, and starts them. If another command has come in between, it
+// plans again, so that it undoes no move that it has not seen.
+absl::StatusOr<ReplicaMoves> StartMoves(Context& context,
+                                        const ReassignOptions& options,
+                                        broker::TopicState& topic) {
+  const absl::Time deadline = absl::Now() + context.timeout();
+  while (true) {
+    ASSIGN_OR_RETURN(const broker::MetadataView view, NewestView(context));
+    ASSIGN_OR_RETURN(topic, FindTopic(view, options.topic));
+    ASSIGN_OR_RETURN(ReplicaMoves moves, PlanMoves(options, view.image));
+    if (moves.empty()) return moves;
+    ReplicaMoves expected;
+    for (const auto& [number, wanted] : moves)
+      expected[number] = TargetReplicas(view.image, {options.topic, number});
+    ASSIGN_OR_RETURN(const auto admin, BrokerAdmin(context));
+    absl::Status status =
+        WithProgress(context.console(), "waiting for the controller", [&] {
+          return admin->Reassign(options.topic, topic.topic_id, moves,
+                                 expected);
+        });
+    if (status.ok()) return moves;
+    if (!broker::Is(status, broker::ErrorKind::kTargetChanged) ||
+        absl::Now() >= deadline) {
+      return status;
+    }
+    RETURN_IF_ERROR(SleepUnlessCancelled(kPollInterval));
+  }
+}
+
 absl::Status Run(Context& context, const ReassignOptions& options) {
   if (options.from.has_value() == !options.replicas.empty()) {
     return UsageError("pass either --from and --to, or --replicas");
   }
-  ASSIGN_OR_RETURN(const broker::MetadataView view, NewestView(context));
-  ASSIGN_OR_RETURN(const broker::TopicState topic,
-                   FindTopic(view, options.topic));
-  ASSIGN_OR_RETURN(const ReplicaMoves moves, PlanMoves(options, view.image));
-  if (!moves.empty()) {
+  broker::TopicState topic;
+  ASSIGN_OR_RETURN(const ReplicaMoves moves,
+                   StartMoves(context, options, topic));
+  if (!moves.empty() && !options.no_wait) {
     ASSIGN_OR_RETURN(const auto admin, BrokerAdmin(context));
-    RETURN_IF_ERROR(WithProgress(
-        context.console(), "waiting for the controller",
-        [&] { return admin->Reassign(options.topic, topic.topic_id, moves); }));
-    if (!options.no_wait) {
-      RETURN_IF_ERROR(AwaitMoves(context, *admin, options.topic, topic, moves));
-    }
+    RETURN_IF_ERROR(AwaitMoves(context, *admin, options.topic, topic, moves));
   }
   const char* done = options.no_wait ? "moving" : "moved";
   context.console().Print(

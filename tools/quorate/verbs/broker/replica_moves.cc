@@ -22,15 +22,6 @@ namespace {
 
 using broker::BrokerId;
 
-std::vector<BrokerId> TargetReplicas(const broker::ClusterImage& image,
-                                     const broker::TopicPartition& one) {
-  std::vector<BrokerId> target = image.Find(one.topic, one.partition)->replicas;
-  const auto factor =
-      static_cast<size_t>(image.topics.at(one.topic).config.replication_factor);
-  if (target.size() > factor) target.resize(factor);
-  return target;
-}
-
 std::string ReassignCommand(const broker::TopicPartition& one, BrokerId from,
                             BrokerId to) {
   return absl::StrCat("quorate topic reassign ", one.topic, " --partition ",
@@ -73,6 +64,15 @@ absl::Status RefuseLeavingReplica(const broker::ClusterImage& image,
 }
 
 }  // namespace
+
+std::vector<BrokerId> TargetReplicas(const broker::ClusterImage& image,
+                                     const broker::TopicPartition& one) {
+  std::vector<BrokerId> target = image.Find(one.topic, one.partition)->replicas;
+  const auto factor =
+      static_cast<size_t>(image.topics.at(one.topic).config.replication_factor);
+  if (target.size() > factor) target.resize(factor);
+  return target;
+}
 
 absl::StatusOr<ReplicaMoves> PlanReplacement(
     const broker::ClusterImage& image,

@@ -20,6 +20,10 @@ namespace quorate::tools {
 // The wanted target of each partition.
 using ReplicaMoves = std::map<int32_t, std::vector<broker::BrokerId>>;
 
+// Returns the replicas that the partition has once its present move has ended.
+std::vector<broker::BrokerId> TargetReplicas(const broker::ClusterImage& image,
+                                             const broker::TopicPartition& one);
+
 // Puts `to` in place of `from`. The result includes such moves that have begun
 // already. Returns a Usage error if that is impossible for any partition.
 // REQUIRES: `partitions` are of one topic, and `image` has them.
