@@ -343,6 +343,22 @@ TEST(Housekeeping, DeletesEmptyContainersAndOldNodes) {
   EXPECT_FALSE(has("/t"));
 }
 
+TEST(Sweeping, ANewLeaderGivesTheOwnersOfTtlZnodesAMinute) {
+  Harness harness(1);
+  harness.Elect();
+  tree::CreateRequest ttl = CreateOf("/t", "", CreateMode::kPersistentWithTtl);
+  ttl.ttl_ms = 5'000;
+  harness.Write(harness.Open(1), 1, ttl);
+  harness.Settle();
+  harness.Crash(1);
+  harness.Restart(1);
+  harness.Elect();
+  harness.Advance(50'000);
+  EXPECT_NE(harness.member(1).state().tree().Find("/t"), nullptr);
+  harness.Advance(15'000);
+  EXPECT_EQ(harness.member(1).state().tree().Find("/t"), nullptr);
+}
+
 TEST(BadRequests, AreAnsweredAndHarmNobody) {
   Harness harness(1);
   const int leader = harness.Elect();

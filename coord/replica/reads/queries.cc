@@ -56,7 +56,9 @@ class Answerer {
     return answer;
   }
   Answer operator()(const Exists& exists) const {
-    Answer answer = From(reads_.Exists(exists.path, exists.check_acl));
+    // A watch on an unreadable znode would never fire.
+    Answer answer =
+        From(reads_.Exists(exists.path, exists.check_acl || exists.watch));
     const bool left = answer.status.ok() || tree::ErrorCodeOf(answer.status) ==
                                                 tree::ErrorCode::kNoNode;
     // No znode can have a longer path, so such a watch would never fire.

@@ -32,6 +32,17 @@ TEST_F(ListingTest, TooManyChildrenAreRefusedAndLeaveNoWatch) {
   EXPECT_TRUE(Ask(GetData{"/a"}, 2).status.ok());
 }
 
+TEST_F(ListingTest, ExistsLeavesNoWatchThatWouldNeverFire) {
+  tree::CreateRequest create = tree::MakeCreate("/a");
+  create.acl = {{tree::kRead, {"ip", "10.0.0.1"}}};
+  ASSERT_TRUE(member_.Ask(create).status.ok());
+  EXPECT_TRUE(Ask(Exists{.path = "/a", .check_acl = false}, 1).status.ok());
+  const Answer refused =
+      Ask(Exists{.path = "/a", .watch = true, .check_acl = false}, 1);
+  EXPECT_EQ(tree::ErrorCodeOf(refused.status), tree::ErrorCode::kNoAuth);
+  EXPECT_FALSE(refused.watch.has_value());
+}
+
 TEST_F(ListingTest, ALongNameCountsAsSeveral) {
   member_.Create("/a");
   ASSERT_TRUE(member_.Create("/a/" + std::string(4'000, 'x')).status.ok());
