@@ -50,6 +50,9 @@ struct ClusterMember {
   // It was last started with all members as founders, and so takes no ZooKeeper
   // clients until it votes. Saved only if true.
   bool lists_all = false;
+  // The member whose place `cluster replace` has chosen it for, so that a
+  // repeated command chooses no other. Saved only if it is not 0.
+  uint64_t replaces = 0;
   // The id that it has taken after losing its data; 0 if it has taken none.
   // It is read from the data directory, and not saved.
   uint64_t successor_id = 0;

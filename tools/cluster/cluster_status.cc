@@ -282,14 +282,7 @@ std::vector<uint64_t> FindRemovedForGood(const std::string& directory) {
            (slot.ok() && !slot->state.ensemble.IsNone());
   });
   std::vector<uint64_t> removed = FindRemoved(directory);
-  // A founder's flags name only the other founders.
-  const bool has_founder =
-      std::ranges::any_of(cluster.Present(), [&](const ClusterMember* member) {
-        return !member->joins && std::ranges::count(removed, member->id) == 0;
-      });
-  for (const ClusterMember* member : empty) {
-    if (member->joins || has_founder) std::erase(removed, member->id);
-  }
+  for (const ClusterMember* member : empty) std::erase(removed, member->id);
   return removed;
 }
 

@@ -44,8 +44,8 @@ std::string UsableConnectString(const ClusterFile& cluster);
 // result is empty if --rejoin will bring them back, or if no other is left.
 std::vector<uint64_t> FindRemoved(const std::string& directory);
 
-// The same, without the members whose data was deleted and whose flags still
-// lead to the ensemble. Those can join again under new ids.
+// The same, without the members whose data was deleted. Those can join again
+// under new ids.
 std::vector<uint64_t> FindRemovedForGood(const std::string& directory);
 
 // Like LoadCluster(), but the stopped members of FindRemoved() count as

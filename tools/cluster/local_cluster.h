@@ -111,6 +111,8 @@ class LocalCluster {
   absl::Status SetFlags(const std::vector<std::string>& flags);
 
   absl::Status SetFounded();
+  // See ClusterMember::replaces.
+  absl::Status SetReplaces(uint64_t id, uint64_t replaced);
   // The program for members that are started from now on.
   absl::Status SetCoordd(const std::string& coordd);
 
