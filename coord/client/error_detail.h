@@ -31,6 +31,10 @@ absl::Status StatusOfCall(int32_t code, absl::string_view message,
 // handshake.
 bool IsTlsFailure(const absl::Status& status);
 
+// Whether that failure is about a certificate, and not about a server that has
+// none, as during a move to TLS.
+bool IsCertificateFailure(const absl::Status& status);
+
 // Whether a call to one endpoint has failed because its connection was refused.
 bool IsConnectionRefused(const absl::Status& status);
 

@@ -140,4 +140,28 @@ std::optional<Refusal> CheckCanStop(MemberId id, const AdmissionFacts& facts) {
   return NoQuorum(id, facts, others);
 }
 
+std::optional<Refusal> CheckOthersCanElect(
+    const AdmissionFacts& facts,
+    const std::set<std::pair<MemberId, MemberId>>& cut_links) {
+  const auto remains = [&](MemberId id) {
+    return id != facts.leader &&
+           FitnessOf(FactsOf(facts, id), facts) == Fitness::kFit;
+  };
+  for (const MemberId candidate : facts.configuration->voters()) {
+    const auto is_reached = [&](MemberId id) {
+      return remains(id) && !cut_links.contains({std::min(id, candidate),
+                                                 std::max(id, candidate)});
+    };
+    if (remains(candidate) && facts.configuration->HasQuorum(is_reached))
+      return std::nullopt;
+  }
+  return Refusal{
+      Rule::kLiveQuorum,
+      "the other voters cannot connect to each other, so they could elect no "
+      "leader; `quorate health` names the links. Check the firewalls, names "
+      "and certificates between them",
+      {},
+      facts.configuration->limits().contact_ms};
+}
+
 }  // namespace quorate::consensus

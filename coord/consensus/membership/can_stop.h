@@ -21,6 +21,8 @@
 #define QUORATE_COORD_CONSENSUS_MEMBERSHIP_CAN_STOP_H_
 
 #include <optional>
+#include <set>
+#include <utility>
 
 #include "coord/base/ids.h"
 #include "coord/consensus/membership/admission.h"
@@ -37,6 +39,12 @@ Fitness FitnessOf(const MemberFacts& member, const AdmissionFacts& facts);
 // the numbers; retry_after_ms is there if time alone may help.
 // REQUIRES: `id` is a member of `facts.configuration`.
 std::optional<Refusal> CheckCanStop(MemberId id, const AdmissionFacts& facts);
+
+// Refuses, under rule 15, if no other fit voter reaches a quorum without the
+// leader. `cut_links` are the pairs that cannot connect, the lower id first.
+std::optional<Refusal> CheckOthersCanElect(
+    const AdmissionFacts& facts,
+    const std::set<std::pair<MemberId, MemberId>>& cut_links);
 
 }  // namespace quorate::consensus
 

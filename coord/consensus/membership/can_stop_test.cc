@@ -42,6 +42,21 @@ TEST(CanStopTest, OneOfThreeMayGoButNotASecond) {
   EXPECT_EQ(InTheWay(1, facts), Rule::kNone);
 }
 
+TEST(CanStopTest, TheLeaderMayGoOnlyIfAnotherVoterReachesAQuorum) {
+  const auto link = [](uint64_t lower, uint64_t higher) {
+    return std::pair(MemberId{lower}, MemberId{higher});
+  };
+  AdmissionFacts three = Healthy(Founded({1, 2, 3}));
+  three.leader = MemberId{1};
+  EXPECT_FALSE(CheckOthersCanElect(three, {}).has_value());
+  EXPECT_TRUE(CheckOthersCanElect(three, {link(2, 3)}).has_value());
+  AdmissionFacts five = Healthy(Founded({1, 2, 3, 4, 5}));
+  five.leader = MemberId{1};
+  EXPECT_FALSE(CheckOthersCanElect(five, {link(2, 3), link(2, 4)}).has_value());
+  Silence(five, 5, 1'000);
+  EXPECT_TRUE(CheckOthersCanElect(five, {link(2, 3), link(2, 4)}).has_value());
+}
+
 TEST(CanStopTest, TellsTheNumbers) {
   AdmissionFacts facts = Healthy(Founded({1, 2, 3}));
   Silence(facts, 3, 1'000);

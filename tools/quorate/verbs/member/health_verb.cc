@@ -7,6 +7,8 @@
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "coord/base/status_macros.h"
+#include "coord/client/ensemble_census.h"
+#include "coord/client/error.h"
 #include "coord/client/types.h"
 #include "coord/runtime/command_line.h"
 #include "tools/common/text.h"
@@ -39,6 +41,9 @@ absl::Status Run(Context& context) {
       context.Read(client::Sync{}, client::Consistency::kLinearizable).status();
   if (absl::IsPermissionDenied(synced))
     return RunWithoutZnodes(context, started);
+  // That check describes each ensemble, so that an operator can choose.
+  if (client::IsError(synced, client::kSeveralEnsembles))
+    RETURN_IF_ERROR(CheckMembership(context));
   RETURN_IF_ERROR(synced);
   const int64_t took_ms = absl::ToInt64Milliseconds(absl::Now() - started);
   RETURN_IF_ERROR(CheckWritesAreStored(context));
