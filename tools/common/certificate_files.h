@@ -21,7 +21,7 @@ inline constexpr absl::Duration kCertificateLifetime = absl::Hours(24 * 365);
 TlsFiles CertificateFiles(const std::string& directory,
                           const std::string& name);
 
-// Creates `directory` if it is missing. Refuses to replace a CA.
+// Creates `directory` if it is missing. Refuses to replace a CA or its key.
 absl::Status InitAuthority(const std::string& directory,
                            absl::Duration lifetime = kAuthorityLifetime);
 
@@ -30,6 +30,9 @@ absl::StatusOr<TlsFiles> IssueFiles(
     const std::string& directory, const std::string& name,
     const std::vector<std::string>& hosts,
     absl::Duration lifetime = kCertificateLifetime);
+
+// Returns the host names and IP addresses in that file, if it can be read.
+std::vector<std::string> HostsIn(const std::string& certificate);
 
 // As flags of coordd, brokerd or quorate; none for empty files.
 std::vector<std::string> TlsArguments(const TlsFiles& files);
