@@ -27,6 +27,8 @@ struct AdoptionRequest {
   std::string parent_ensemble_id = {};
   // The brokers to wait for; empty: all that the stored topics name.
   std::set<BrokerId> brokers = {};
+  // If the ensemble has no /broker, it is then reserved by AclByRoles().
+  bool requires_tls = false;
 };
 
 struct AdoptionResult {

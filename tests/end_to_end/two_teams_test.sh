@@ -62,4 +62,13 @@ expect 0 "healthy*no write was tried" health "${tls[@]}"
 expect 0 leader status "${tls[@]}"
 expect 1 "found monitor:prometheus" ls / "${tls[@]}"
 expect 1 "found monitor:prometheus" consume orders --until-end "${tls[@]}"
+
+echo "an adoption that has to create /broker protects it too"
+expect 0 "" deleteall /broker
+expect 0 "" snapshot save without-brokers
+quorate cluster down > /dev/null
+logs=${QUORATE_DIR}/broker-1/data QUORATE_DIR=${SCRATCH}/restored
+cluster_up "${QUORATE_DIR}" --tls --from-snapshot without-brokers > /dev/null
+expect 0 "" broker adopt "${logs}" --ids 1
+expect 0 role:broker:cdrwa acl get /broker
 report

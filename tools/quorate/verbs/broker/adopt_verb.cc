@@ -39,6 +39,7 @@ absl::Status Run(Context& context, const AdoptOptions& options) {
   ASSIGN_OR_RETURN(client::AdminClient* const admin, context.Admin());
   ASSIGN_OR_RETURN(const auto member, admin->Status(session->endpoint()));
   request.parent_ensemble_id = member.parent_ensemble_id();
+  request.requires_tls = member.tls() == "required";
   const Console& console = context.console();
   const absl::StatusOr<broker::AdoptionResult> result =
       WithProgress(console, "reading the logs", [&] {
