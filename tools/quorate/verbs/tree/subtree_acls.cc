@@ -186,7 +186,7 @@ absl::StatusOr<SubtreeAclResult> SetSubtreeAcl(Context& context,
                                "you may not list " + Printable(hidden)));
     }
     std::ranges::sort(next);
-    next.erase(std::ranges::unique(next).begin(), next.end());
+    next.erase(std::unique(next.begin(), next.end()), next.end());
     level = std::move(next);
   }
   if (refusal.ok()) return result;
