@@ -68,6 +68,19 @@ reap "${replacing}" || true
 expect 0 "" cluster replace 1
 equal 1 "$(quorate member list --json | grep --only-matching '"voter":true' | wc --lines)" "voters"
 
+echo "health fails for a lone member and its clone"
+free_address
+original=${address}
+start_coordd original --listen "${original}" --founders "1=${original}"
+await 0 healthy health --endpoints "${original}"
+pause $!
+cp --recursive original clone
+free_address
+start_coordd clone --listen "${address}"
+await 0 healthy health --endpoints "${address}"
+kill -CONT "${started_pids[-2]}"
+await 4 "is a clone" health --endpoints "${original},${address}"
+
 echo "du shows no outdated data of a member that is cut off"
 export QUORATE_DIR="${SCRATCH}/three"
 cluster_up "${QUORATE_DIR}" --members 3 > /dev/null

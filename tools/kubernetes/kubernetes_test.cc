@@ -1,5 +1,8 @@
+#include <csignal>
+#include <cstdint>
 #include <filesystem>
 #include <fstream>
+#include <functional>
 #include <map>
 #include <set>
 #include <sstream>
@@ -9,6 +12,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "absl/time/time.h"
+#include "coord/client/admin.h"
 #include "coord/offline/rescue.h"
 #include "coord/runtime/json.h"
 #include "coord/runtime/posix_file_system.h"
@@ -16,6 +20,7 @@
 #include "gtest/gtest.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/cluster/restore_file.h"
+#include "tools/kubernetes/agent.h"
 #include "tools/kubernetes/api.h"
 #include "tools/kubernetes/convergence.h"
 #include "tools/kubernetes/departure.h"
@@ -214,6 +219,51 @@ TEST_F(ReleaseTest, AFoundingThatIsRecordedLateIsStillNew) {
   api_.refuses_writes = false;
   ASSERT_EQ(Prepare(0), "");
   EXPECT_FALSE(Release(api_, PodAt(0)).OpenToClients(/*voters=*/1).value());
+}
+
+class MockAdmin : public client::AdminClient {
+ public:
+  using Part = coord::v1::SnapshotPart;
+
+  MOCK_METHOD(absl::StatusOr<client::WriteResult>, Write, (client::Write),
+              (override));
+  MOCK_METHOD(absl::StatusOr<client::ReadResult>, Read,
+              (client::Read, client::Consistency), (override));
+  MOCK_METHOD(absl::StatusOr<coord::v1::StatusResponse>, Status,
+              (const std::string&), (override));
+  MOCK_METHOD(absl::StatusOr<coord::v1::MembersResponse>, Members, (),
+              (override));
+  MOCK_METHOD(absl::StatusOr<coord::v1::ChangeMembershipResponse>,
+              ChangeMembership, (const coord::v1::ChangeMembershipRequest&),
+              (override));
+  MOCK_METHOD(absl::StatusOr<coord::v1::ChangeStateResponse>, ChangeState,
+              (uint64_t), (override));
+  MOCK_METHOD(absl::StatusOr<coord::v1::CanStopResponse>, CanStop, (uint64_t),
+              (override));
+  MOCK_METHOD(absl::Status, TransferLeadership, (uint64_t, uint64_t),
+              (override));
+  MOCK_METHOD(absl::StatusOr<coord::v1::TakeSnapshotResponse>, TakeSnapshot,
+              (const std::string&), (override));
+  MOCK_METHOD(absl::Status, SaveSnapshot,
+              (const std::string&,
+               const std::function<absl::Status(const Part&)>&),
+              (override));
+  MOCK_METHOD(absl::StatusOr<coord::v1::DumpResponse>, Dump,
+              (const std::string&, uint32_t), (override));
+  MOCK_METHOD(const std::vector<std::string>&, endpoints, (),
+              (const, override));
+  MOCK_METHOD(client::Pin, pin, (), (const, override));
+};
+
+TEST_F(ReleaseTest, TheAgentLogsWhyItsCertificateIsRefused) {
+  MockAdmin admin;
+  EXPECT_CALL(admin, Status).WillRepeatedly([](const std::string&) {
+    EXPECT_EQ(std::raise(SIGTERM), 0);  // The agent ends after this round.
+    return absl::UnauthenticatedError("the certificate has expired");
+  });
+  Release release(api_, PodAt(0));
+  EXPECT_TRUE(RunAgent(console_, release, admin, /*port=*/0).ok());
+  EXPECT_THAT(output_.str(), HasSubstr("the certificate has expired"));
 }
 
 TEST_F(ReleaseTest, FoundsNothingWhileAnotherVolumeMayHoldAnEnsemble) {

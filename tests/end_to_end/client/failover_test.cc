@@ -35,6 +35,8 @@
 #include "broker/processor/processor.h"
 #include "broker/processor/run.h"
 #include "broker/server/testing/test_broker.h"
+#include "coord/client/admin.h"
+#include "coord/client/error.h"
 #include "gtest/gtest.h"
 #include "tests/end_to_end/client/ensemble.h"
 
@@ -310,6 +312,31 @@ TEST_F(FailoverTest, WhatWasNotDeliveredIsReplayedAndProcessedOnce) {
   ASSERT_TRUE(*statement->Step());
   EXPECT_EQ(statement->Int(0), kMessages);
   EXPECT_EQ(statement->Int(1), kMessages);
+}
+
+TEST(TwoEnsemblesTest, OnlyAClientWithAPinChoosesBetweenThem) {
+  const Ensemble own(1);
+  const Ensemble other(1);
+  const client::Pin pin = own.Open()->pin();
+  other.Open();
+  client::SessionOptions options = own.Options();
+  options.endpoints.push_back(other.endpoints().front());
+  // On a busy machine, the second answer can come too late to count.
+  const auto refuses = [](const auto& attempt) {
+    for (int i = 0; i < 100; ++i) {
+      if (client::IsError(attempt(), "SeveralEnsembles")) return true;
+    }
+    return false;
+  };
+  EXPECT_TRUE(refuses([&] { return client::Session::Open(options).status(); }));
+  EXPECT_TRUE(refuses([&] {
+    return client::AdminClient::Create({.endpoints = options.endpoints})
+        .value()
+        ->Read(client::Sync{}, client::Consistency::kLinearizable)
+        .status();
+  }));
+  options.pin = pin;
+  EXPECT_EQ(own.Open(options)->pin().ensemble_id, pin.ensemble_id);
 }
 
 }  // namespace
