@@ -77,10 +77,10 @@ absl::StatusOr<PartitionState> ParsePartition(absl::string_view path,
                                               int32_t version);
 
 // Of EligiblePath(), which exists while a partition has eligible replicas. They
-// have a znode of their own because older controllers refuse unknown keys.
+// are stored in a znode of their own.
 std::string FormatEligible(const PartitionState& state);
 // Returns `state` with its eligible replicas. It is an error if they were
-// written in another leader epoch, as an older controller leaves them.
+// written in another leader epoch, as in the data of release 0.1.0.
 absl::StatusOr<PartitionState> ParseEligible(absl::string_view path,
                                              absl::string_view data,
                                              PartitionState state);
