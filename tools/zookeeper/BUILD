@@ -20,6 +20,7 @@ folder_library(
         "//tools/cluster:process",
         "//tools/common",
         "//tools/zookeeper/wire",
+        "@com_github_nemtrif_utfcpp//:utfcpp",
         "@openssl//:crypto",
         "@openssl//:ssl",
     ],

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <iterator>
 #include <string>
 #include <utility>
 #include <vector>
@@ -18,6 +19,7 @@
 #include "coord/base/status_macros.h"
 #include "coord/runtime/text_file.h"
 #include "tools/common/words.h"
+#include "utf8cpp/utf8.h"
 
 namespace quorate::tools::zk {
 namespace {
@@ -39,16 +41,9 @@ char TakeByte(absl::string_view& text) {
   return byte;
 }
 
-// REQUIRES: code < 0x10000.
+// The checked form would throw on the surrogates that Java's escapes can name.
 void AppendUtf8(uint32_t code, std::string& out) {
-  if (code < 0x80) return out.push_back(static_cast<char>(code));
-  if (code < 0x800) {
-    out.push_back(static_cast<char>(0xc0 | code >> 6));
-  } else {
-    out.push_back(static_cast<char>(0xe0 | code >> 12));
-    out.push_back(static_cast<char>(0x80 | (code >> 6 & 0x3f)));
-  }
-  out.push_back(static_cast<char>(0x80 | (code & 0x3f)));
+  utf8::unchecked::append(code, std::back_inserter(out));
 }
 
 // Returns the character for `letter` after a backslash, if it is in `letters`.
