@@ -160,6 +160,8 @@ tests:
       - {series: 'quorate_disk_free_bytes{job="quorate",instance="a"}', values: 1000000000x40}
       - {series: 'quorate_disk_free_bytes{job="quorate",instance="b"}', values: 2000000000x40}
       - {series: 'quorate_disk_free_bytes{job="quorate",instance="c"}', values: 900000000x40}
+      - {series: 'quorate_history_bytes{job="quorate",instance="a"}', values: 0x40}
+      - {series: 'quorate_history_bytes{job="quorate",instance="b"}', values: 0x40}
       - {series: 'quorate_history_bytes{job="quorate",instance="c"}', values: 900000000x40}
     alert_rule_test:
       - {alertname: QuorateDiskLow, eval_time: 0m}

@@ -17,8 +17,8 @@
 {{- $_ := set $annotations "quorate/shares-nodes" "true" }}
 {{- end }}
 {{- $before := (lookup "apps/v1" "StatefulSet" $.Release.Namespace $.Release.Name).spec.replicas }}
-{{- if and (hasKey (fromJson .) "quorate/prepared") (lt (int $.Values.replicas) (int $before)) }}
-{{- fail (printf "the pods of release 0.3.0 cannot leave by themselves; upgrade with --set replicas=%v first" $before) }}
+{{- if and (hasKey (fromJson .) "quorate/prepared") (gt (int $before) 0) }}
+{{- fail (printf "members of release 0.3.0 cannot run beside this one; upgrade to 0.22.0 first, or stop them with: kubectl scale statefulset %s --replicas=0" $.Release.Name) }}
 {{- end }}
 {{- end }}
 
