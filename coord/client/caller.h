@@ -72,11 +72,6 @@ class Caller {
   // A channel that is connected. Unavailable if it cannot be.
   absl::Status Connect(const std::string& endpoint, absl::Time deadline,
                        std::shared_ptr<grpc::Channel>& channel);
-  // The same, but the channel is new and has no retry layer. Behind a load
-  // balancer, it may reach another member than the other calls do.
-  absl::Status ConnectForStream(const std::string& endpoint,
-                                absl::Time deadline,
-                                std::shared_ptr<grpc::Channel>& channel) const;
 
   // Returns the endpoint's channel without waiting for it. DeadlineExceeded
   // while its name is being looked up, and Unavailable if that has failed.
@@ -121,7 +116,6 @@ class Caller {
   const std::vector<std::string> endpoints_;
   const std::shared_ptr<TlsSource> tls_;
   const std::stop_token stop_;
-  bool carries_streams_ = false;
   absl::Mutex mutex_;
   // With which the channels were made.
   std::shared_ptr<const TlsCredentials> credentials_ ABSL_GUARDED_BY(mutex_);

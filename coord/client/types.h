@@ -102,8 +102,7 @@ struct Check {
   std::string path;
   int32_t version = kAnyVersion;
   // Else BadVersion: the znode is the one that was created there, and none that
-  // was made again under its name since. 0: any. Members of an older version
-  // answer BadArguments.
+  // was made again under its name since. 0: any.
   Zxid czxid = 0;
 };
 using MultiOp = std::variant<Create, Delete, SetData, Check>;

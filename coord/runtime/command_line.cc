@@ -388,8 +388,7 @@ std::vector<const CLI::Option*> PositionalsOf(const CLI::App& verb) {
 
 }  // namespace
 
-// NOLINTNEXTLINE(performance-unnecessary-value-param): a released signature
-Verb& Verb::Positional(const std::string& name, Target target,
+Verb& Verb::Positional(const std::string& name, const Target& target,
                        const std::string& help) {
   AddOption(app_, name, Unit::kNone, target, help, &parsed_->notes)->required();
   return *this;
@@ -416,8 +415,7 @@ Verb& Verb::ForeignCommand(std::vector<std::string>* words,
   return *this;
 }
 
-// NOLINTNEXTLINE(performance-unnecessary-value-param): a released signature
-Verb& Verb::Option(const std::string& names, Target target,
+Verb& Verb::Option(const std::string& names, const Target& target,
                    const std::string& value_name, const std::string& help) {
   const Unit unit = value_name == "BYTES" ? Unit::kBytes : UnitOfName(names);
   AddOption(app_, names, unit, target, help, &parsed_->notes)

@@ -69,7 +69,7 @@ using Target =
 class Verb {
  public:
   // Has to be given.
-  Verb& Positional(const std::string& name, Target target,
+  Verb& Positional(const std::string& name, const Target& target,
                    const std::string& help);
   // May be left out; only behind those that must be given.
   Verb& OptionalPositional(const std::string& name, Target target,
@@ -79,7 +79,7 @@ class Verb {
   Verb& ForeignCommand(std::vector<std::string>* words,
                        const std::string& help);
   // `--name VALUE`.
-  Verb& Option(const std::string& names, Target target,
+  Verb& Option(const std::string& names, const Target& target,
                const std::string& value_name, const std::string& help);
   // With `negatable`, --name=false is accepted too.
   Verb& Flag(const std::string& names, bool* target, const std::string& help,

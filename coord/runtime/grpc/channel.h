@@ -40,7 +40,7 @@ grpc::ChannelArguments WithoutRetries(grpc::ChannelArguments arguments = {});
 // it is in plaintext.
 std::shared_ptr<grpc::Channel> MakeGrpcChannel(
     const std::string& address, ChannelKind kind,
-    const TlsCredentials* tls = nullptr, grpc::ChannelArguments arguments = {});
+    const TlsCredentials* tls = nullptr);
 
 // The same, but the channel connects to `resolved`, the IP:PORT addresses of
 // the name in `address`, and never looks it up. If there are none, gRPC does.
