@@ -17,6 +17,7 @@
 #include "coord/runtime/process_stats.h"
 #include "coord/server/event_log.h"
 #include "coord/server/replica_facts.h"
+#include "coord/tree/format.h"
 #include "coord/version/version.h"
 #include "prometheus/client_metric.h"
 #include "prometheus/metric_family.h"
@@ -382,8 +383,8 @@ std::string RenderMetrics(const MetricsInput& input) {
   if (input.server) AddServer(*input.server, page);
   if (input.replica) {
     page.Gauge("quorate_data_format",
-               "The ensemble's data format, from 1 to 4.",
-               input.replica->data_format);
+               "The newest data format that the member writes.",
+               tree::kNewestFormat);
   }
   if (input.zookeeper) AddZooKeeper(*input.zookeeper, page);
   if (input.certificate_expiry) {

@@ -39,7 +39,6 @@ struct ReplicaFacts {
   consensus::Zxid applied;
   consensus::Zxid snapshot;  // none: there is none
   uint64_t configuration_version = 0;
-  uint32_t data_format = 0;
   bool joint = false;
   size_t voters = 0;
   size_t learners = 0;

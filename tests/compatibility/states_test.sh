@@ -31,17 +31,7 @@ expect 0 "removed {1 3}" member replace 3
 expect 0 "" undo /deleted history
 expect 0 precious get /deleted
 
-echo "the ensemble moves to data format 4, and restarts in it"
-await_format() {
-  local end=$((SECONDS + 120))
-  until curl --silent --noproxy '*' --insecure --cert ca/operator-test.pem \
-    --key ca/operator-test.key "https://127.0.0.$1:7401/metrics" |
-    grep --line-regexp "quorate_data_format 4" > /dev/null; do
-    ((SECONDS < end)) || { fail "machine $1 stays in an older format" && return; }
-    sleep 0.1
-  done
-}
-for machine in 1 2 3; do await_format "${machine}"; done
+echo "the ensemble restarts from what this release has written"
 stop 1 2 3
 start 1
 start 3

@@ -8,6 +8,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "coord/base/ids.h"
+#include "coord/base/lineage.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "proto/coord/v1/admin.pb.h"
@@ -32,7 +33,9 @@ void AddMember(coord::v1::MembersResponse& members, uint64_t id, bool voter) {
   info.set_incarnation(100 + id);
   info.set_address(absl::StrCat("h:", id));
   info.set_voter(voter);
+  info.set_first_id(id % kLineages);
   info.set_known(true);
+  info.set_fitness(coord::v1::MemberInfo::FITNESS_FIT);
   info.set_last_heard_ms(0);
 }
 
@@ -276,7 +279,7 @@ TEST_F(TargetTest, ARemovedIdMeansTheMachineAtItsAddress) {
   EXPECT_EQ(Resolved().value().back().id, MemberId{3});
 }
 
-TEST_F(TargetTest, FollowsTheLeadersVerdictIfThereIsOne) {
+TEST_F(TargetTest, FollowsTheLeadersVerdict) {
   using coord::v1::MemberInfo;
   const auto trouble = [&](uint64_t lag, MemberInfo::Fitness fitness) {
     coord::v1::MembersResponse members = Members();
@@ -287,8 +290,6 @@ TEST_F(TargetTest, FollowsTheLeadersVerdictIfThereIsOne) {
   EXPECT_EQ(trouble(5'000, MemberInfo::FITNESS_FIT), "");
   EXPECT_THAT(trouble(0, MemberInfo::FITNESS_DISK_HUNG), HasSubstr("disk"));
   EXPECT_THAT(trouble(0, MemberInfo::FITNESS_LAGGING), HasSubstr("lag"));
-  EXPECT_EQ(trouble(0, MemberInfo::FITNESS_UNSPECIFIED), "");
-  EXPECT_THAT(trouble(1, MemberInfo::FITNESS_UNSPECIFIED), HasSubstr("lag"));
 }
 
 }  // namespace
