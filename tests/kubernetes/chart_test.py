@@ -22,7 +22,7 @@ SANDBOX = Path(os.environ["SANDBOX"])
 CHART = PACKAGES / "quorate-chart.tgz"
 # tests/kubernetes/run puts the older releases here.
 RELEASES = ROOT / "out/kubernetes"
-PREVIOUS_RELEASE = "0.21.0"
+PREVIOUS_RELEASE = "0.22.0"
 # Short waits make the test quicker, and long timeouts let it run on two cores.
 VALUES = {
     "image": IMAGE,
@@ -361,29 +361,20 @@ class HelmTest(ReleaseTest):
         writer.finish()
         observer.finish()
 
-    def test_an_upgrade_from_0_3_0_keeps_serving(self):
-        self.values.update(image=load_image("0.3.0"))
-        # The fourth member shares a node.
-        for replicas in 3, 4:
-            self.helm(f"upgrade --install zk {chart_of('0.3.0')} -f - --wait "
-                      f"--timeout=10m --set replicas={replicas}", "admin")
-        observer, writer = Observer(self), Writer(self.connect())
-        upgrade = f"upgrade zk {CHART} --reuse-values --set image={IMAGE}"
-        with self.assertRaisesRegex(RuntimeError, "--set replicas=4 first"):
-            self.helm(f"{upgrade},replicas=3", "admin")
-        step("upgrade")
-        self.helm(upgrade, "admin")
-        self.await_voters(4)
-        self.assertEqual(self.get("networkpolicies")["items"], [])
-        self.assertEqual([2181, 7400], [
-            each["port"] for each in self.get("service zk")["spec"]["ports"]])
-        self.helm(f"{upgrade},replicas=3")
+    def test_members_of_0_3_0_must_stop_before_an_upgrade(self):
+        self.deploy()
         self.await_voters(3)
-        writer.finish()
-        observer.finish()
-        self.assertEqual(
-            self.get("configmap zk-founding")["data"]["ensemble"],
-            json.loads(self.quorate("status --json"))["ensemble_id"])
+        self.quorate("create /kept precious")
+        # The chart recognises that release by this annotation.
+        self.kubectl("annotate statefulset zk quorate/prepared=true")
+        upgrade = f"upgrade zk {CHART} --reuse-values --force-conflicts"
+        with self.assertRaisesRegex(RuntimeError, "--replicas=0"):
+            self.helm(upgrade, "admin")
+        self.kubectl("scale statefulset zk --replicas=0")
+        self.await_no_pods()
+        self.helm(upgrade, "admin")
+        self.await_voters(3)
+        self.assertIn("precious", self.quorate("get /kept"))
 
 
 class ApplyTest(ReleaseTest):
