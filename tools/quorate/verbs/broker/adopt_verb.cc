@@ -89,9 +89,9 @@ void AddAdoptVerb(Verb& group, Context& context) {
       .Positional("DATA_DIR", &options->directories,
                   "the data directories of the brokers on this machine")
       .Option("--ids", &options->ids, "ID,...",
-              "all brokers that still exist, on any machine. Always pass it: "
-              "by default, the command waits only for the brokers that the "
-              "stored topics name, and those may be outdated")
+              "all brokers that still exist, on any machine. By default, the "
+              "command waits for the brokers that the stored topics name, and "
+              "refuses if a log shows that those are outdated")
       .Example(
           "quorate broker adopt /var/lib/brokerd --ids 1,2,3 --endpoints "
           "10.0.0.1:7400")
