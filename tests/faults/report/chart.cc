@@ -99,10 +99,11 @@ void DrawBands(const RoundFacts& round, double top, TimeChart& chart) {
 }
 
 // Puts each period into the first row in which it overlaps no other.
-std::vector<std::vector<Reign>> LeaderRows(const RoundFacts& round) {
+std::vector<std::vector<Reign>> PeriodRows(const std::vector<Reign>& periods,
+                                           int64_t begin_ms) {
   std::vector<std::vector<Reign>> rows(1);
-  for (const Reign& period : round.leader_periods) {
-    if (period.to_ms < round.begin_ms) continue;
+  for (const Reign& period : periods) {
+    if (period.to_ms < begin_ms) continue;
     auto row = std::ranges::find_if(rows, [&](const std::vector<Reign>& each) {
       return each.empty() || each.back().to_ms < period.from_ms;
     });
@@ -112,20 +113,41 @@ std::vector<std::vector<Reign>> LeaderRows(const RoundFacts& round) {
   return rows;
 }
 
-void DrawLeaders(const RoundFacts& round, TimeChart& chart) {
-  chart.Heading("Leader (epoch)");
-  for (const std::vector<Reign>& row : LeaderRows(round)) {
+void DrawPeriods(const std::vector<std::vector<Reign>>& rows,
+                 absl::string_view noun, absl::string_view style,
+                 TimeChart& chart) {
+  for (const std::vector<Reign>& row : rows) {
     for (const Reign& period : row) {
       const std::string name =
-          absl::StrCat("member ", period.leader, ", epoch ", period.epoch);
+          absl::StrCat(noun, " ", period.leader, ", epoch ", period.epoch);
       const bool fits =
           chart.X(period.to_ms) - chart.X(period.from_ms) > LabelWidth(name);
       chart.Span(
-          period.from_ms, period.to_ms, "reign",
+          period.from_ms, period.to_ms, style,
           fits ? name : absl::StrCat(period.leader, " (", period.epoch, ")"),
           name);
     }
     chart.Advance();
+  }
+}
+
+void DrawLeaders(const RoundFacts& round, TimeChart& chart) {
+  chart.Heading("Leader of the ensemble (epoch)");
+  DrawPeriods(PeriodRows(round.leader_periods, round.begin_ms), "member",
+              "reign", chart);
+}
+
+void DrawControllers(const RoundFacts& round, TimeChart& chart) {
+  chart.Heading("Controller of the brokers (controller epoch)");
+  DrawPeriods(PeriodRows(round.controller_periods, round.begin_ms), "broker",
+              "controller", chart);
+  for (const Refusal& refusal : round.refusals) {
+    DrawLabelled(
+        refusal.at_ms, refusal.at_ms, "refusal",
+        absl::StrCat("broker ", refusal.broker, " refused ", refusal.commands,
+                     refusal.commands == 1 ? " command" : " commands",
+                     " of a deposed controller"),
+        chart);
   }
 }
 
@@ -252,7 +274,8 @@ std::string ViolationChart(const Violation& violation) {
 }
 
 std::string RoundChart(const RoundFacts& round,
-                       const std::vector<Violation>& violations) {
+                       const std::vector<Violation>& violations,
+                       bool has_brokers) {
   TimeChart chart(round.begin_ms, round.end_ms, kWidth);
   std::vector<Violation> marks = violations;
   std::erase_if(marks,
@@ -266,6 +289,7 @@ std::string RoundChart(const RoundFacts& round,
   const double bands_top = chart.y();
   DrawLeaders(round, chart);
   DrawJointPeriods(round, chart);
+  if (has_brokers) DrawControllers(round, chart);
   DrawOperations(round, chart);
   DrawTimes(round, chart);
   DrawBands(round, bands_top, chart);
@@ -282,6 +306,8 @@ svg .fault { fill: #d9641c; }
 svg .band { fill: #d9641c; opacity: 0.1; }
 svg .reign, svg .call { fill: #1f6fb4; }
 svg .joint { fill: #6d28d9; }
+svg .controller { fill: #0f766e; }
+svg .refusal { fill: #0f766e; stroke: #0f766e; stroke-width: 5px; }
 svg .culprit { fill: #c81e1e; }
 svg .suspect { fill: #e6b422; }
 svg .unanswered { fill: #9aa3ad; }

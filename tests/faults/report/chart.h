@@ -1,5 +1,5 @@
-// Chart: one round over time, as inline SVG: the faults in their lanes, who
-// led, operations by outcome, and how long they took.
+// Chart: one round over time, as inline SVG: the faults in their lanes, the
+// leaders and controllers, operations by outcome, and how long they took.
 
 #ifndef QUORATE_TESTS_FAULTS_REPORT_CHART_H_
 #define QUORATE_TESTS_FAULTS_REPORT_CHART_H_
@@ -13,7 +13,8 @@
 namespace quorate::faults {
 
 std::string RoundChart(const RoundFacts& round,
-                       const std::vector<Violation>& violations);
+                       const std::vector<Violation>& violations,
+                       bool has_brokers);
 
 // Draws its calls as bars, with a lane for each client, below its faults.
 std::string ViolationChart(const Violation& violation);

@@ -170,4 +170,12 @@ int64_t ConfigurationChangesOf(const RunFacts& facts) {
   return changes;
 }
 
+int64_t RefusedCommandsOf(const RunFacts& facts) {
+  int64_t commands = 0;
+  for (const RoundFacts& round : facts.rounds) {
+    for (const Refusal& refusal : round.refusals) commands += refusal.commands;
+  }
+  return commands;
+}
+
 }  // namespace quorate::faults

@@ -48,7 +48,8 @@ struct FaultFacts {
   int64_t end_ms = 0;
 };
 
-// A time in which a member was the leader of an epoch.
+// A time in which a member was the leader of an epoch, or a broker was the
+// controller.
 struct Reign {
   int64_t from_ms = 0;  // first seen
   uint32_t epoch = 0;
@@ -66,6 +67,13 @@ struct JointPeriod {
   // Both are empty if the configuration ended before the member listed them.
   std::vector<uint64_t> old_voters = {};
   std::vector<uint64_t> new_voters = {};
+};
+
+// Commands of a deposed controller that a broker refused between two samples.
+struct Refusal {
+  int64_t at_ms = 0;  // of the later sample
+  int broker = 0;
+  int64_t commands = 0;
 };
 
 // A check of timing that failed while the test was starved.
@@ -87,6 +95,9 @@ struct RoundFacts {
   // All leaders, including an old one that stays beside its successor.
   std::vector<Reign> leader_periods = {};
   std::vector<JointPeriod> joint_periods = {};
+  // All controllers, including several at a time.
+  std::vector<Reign> controller_periods = {};
+  std::vector<Refusal> refusals = {};
   int64_t configuration_changes = 0;
   int64_t refused_voter_changes = 0;
   int64_t completed_voter_changes = 0;
@@ -193,6 +204,7 @@ std::vector<FaultSum> FaultSumsOf(const RunFacts& facts);  // by name
 
 int64_t ElectionsOf(const RunFacts& facts);
 int64_t ConfigurationChangesOf(const RunFacts& facts);
+int64_t RefusedCommandsOf(const RunFacts& facts);
 
 }  // namespace quorate::faults
 

@@ -154,11 +154,27 @@ std::string Notices(const RunFacts& facts) {
   return html;
 }
 
+// Explains the refusals that the charts show.
+std::string FenceNote(const RunFacts& facts) {
+  const int64_t commands = RefusedCommandsOf(facts);
+  if (commands == 0) return "";
+  return absl::StrCat(
+      "<br><b>The brokers refused ", Grouped(commands),
+      commands == 1 ? " command" : " commands",
+      " of a deposed controller.</b> The controller is the broker that chooses "
+      "the partitions' leaders, and each election raises its epoch. Every "
+      "broker has a fence, which refuses commands with an older epoch. Without "
+      "it, a late command could send clients to a partition's former leader, "
+      "which lacks the newest messages.");
+}
+
 std::string VerdictOf(const RunFacts& facts) {
   if (facts.ok() && facts.planted_bug.empty()) {
-    return "<div class=\"verdict good\"><b>Nothing was violated:</b> every "
-           "history is as it must be, and the system served again after every "
-           "round.</div>\n";
+    return absl::StrCat(
+        "<div class=\"verdict good\"><b>Nothing was violated:</b> every "
+        "history is as it must be, and the system served again after every "
+        "round.",
+        FenceNote(facts), "</div>\n");
   }
   if (!facts.IsViolated()) return "";
   std::string list;
@@ -268,7 +284,8 @@ std::string Rounds(const RunFacts& facts) {
         round.has_recovered ? "; served again after "
                             : "; not recovered after ",
         AsSeconds(round.recovery_ms), "</summary>\n", OldLeadersNote(round),
-        Scrollable(RoundChart(round, ViolationsOf(round, facts.began))),
+        Scrollable(RoundChart(round, ViolationsOf(round, facts.began),
+                              /*has_brokers=*/facts.brokers > 0)),
         "</details>\n");
   }
   return html;

@@ -335,6 +335,41 @@ TEST(HtmlTest, ExcusesOnlyALeaderOfAnOlderEpoch) {
   EXPECT_THAT(HtmlReport(facts), Not(HasSubstr("no violation")));
 }
 
+TEST(HtmlTest, HasARowForTheControllerWheneverBrokersTakePart) {
+  RunFacts facts = Sample();
+  EXPECT_THAT(HtmlReport(facts), Not(HasSubstr("Controller of the brokers")));
+  facts.brokers = 3;
+  EXPECT_EQ(CountOf(HtmlReport(facts), "Controller of the brokers"), 2u);
+}
+
+TEST(HtmlTest, DrawsTwoControllersAtATime) {
+  RunFacts facts = Sample();
+  facts.brokers = 3;
+  facts.rounds[0].controller_periods = {
+      {0, 1, 2, 8'000}, {6'000, 2, 1, 20'000}, {21'000, 3, 3, 60'000}};
+  const std::string page = HtmlReport(facts);
+  const std::string old =
+      TopOfBar(page, "broker 2, epoch 1, from 0.0 s to 8.0");
+  EXPECT_NE(TopOfBar(page, "broker 1, epoch 2, from 6.0 s"), old);
+  EXPECT_EQ(TopOfBar(page, "broker 3, epoch 3"), old);
+  EXPECT_EQ(SummaryJson(facts)["rounds"][0]["controller_periods"][0].dump(),
+            R"({"from_ms":0,"epoch":1,"broker":2,"to_ms":8000})");
+}
+
+TEST(SummaryTest, CountsTheRefusedCommandsOfAllRounds) {
+  RunFacts facts = Sample();
+  facts.brokers = 3;
+  EXPECT_THAT(Printed(facts), Not(HasSubstr("deposed")));
+  EXPECT_THAT(HtmlReport(facts), Not(HasSubstr("deposed")));
+  facts.rounds[0].refusals = {{.at_ms = 9'000, .broker = 2, .commands = 1}};
+  facts.rounds[1].refusals = {{.at_ms = 9'000, .broker = 3, .commands = 2}};
+  EXPECT_THAT(Printed(facts), EndsWith("that the brokers refused: 3\nOK\n"));
+  EXPECT_EQ(SummaryJson(facts)["refused_commands"], 3);
+  const std::string page = HtmlReport(facts);
+  EXPECT_THAT(page, HasSubstr("The brokers refused 3 commands"));
+  EXPECT_THAT(page, HasSubstr("broker 2 refused 1 command of a deposed"));
+}
+
 TEST(SummaryTest, JsonListsReignsAndLeaderPeriodsSeparately) {
   RunFacts facts = Sample();
   facts.rounds[0].reigns = {{0, 3, 2, 5'900}};

@@ -161,6 +161,12 @@ Json RoundJson(const RoundFacts& round) {
   for (const Reign& period : round.leader_periods) {
     json["leader_periods"].push_back(ReignJson(period));
   }
+  for (const Reign& period : round.controller_periods) {
+    json["controller_periods"].push_back({{"from_ms", period.from_ms},
+                                          {"epoch", period.epoch},
+                                          {"broker", period.leader},
+                                          {"to_ms", period.to_ms}});
+  }
   for (const JointPeriod& period : round.joint_periods) {
     json["joint_periods"].push_back({{"member", period.member},
                                      {"version", period.version},
@@ -182,6 +188,10 @@ void PrintSummary(const RunFacts& facts, const Console& console) {
               << " elections, " << ConfigurationChangesOf(facts)
               << " changes of the configuration\n"
               << ProcessorShareOf(facts) << "\n";
+  if (const int64_t commands = RefusedCommandsOf(facts); commands > 0) {
+    console.out << "Commands of a deposed controller that the brokers refused: "
+                << commands << "\n";
+  }
   for (const std::string& line : UnjudgedChecksOf(facts)) {
     console.out << tools::Printable(line) << "\n";
   }
@@ -201,6 +211,7 @@ Json SummaryJson(const RunFacts& facts) {
                {"duration_ms", facts.duration_ms},
                {"elections", ElectionsOf(facts)},
                {"configuration_changes", ConfigurationChangesOf(facts)},
+               {"refused_commands", RefusedCommandsOf(facts)},
                {"kept", facts.kept},
                {"interrupted", facts.was_interrupted},
                {"too_busy", facts.IsTooBusy()}};

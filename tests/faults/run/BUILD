@@ -23,6 +23,7 @@ folder_library(
 # Part of //tests/faults:test.
 exports_files([
     "breakages_test.cc",
+    "controller_history_test.cc",
     "joint_periods_test.cc",
     "leader_periods_test.cc",
     "leaks_test.cc",

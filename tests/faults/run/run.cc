@@ -30,6 +30,7 @@
 #include "tests/faults/nemesis/stage.h"
 #include "tests/faults/nemesis/steward.h"
 #include "tests/faults/report/facts.h"
+#include "tests/faults/run/controller_watcher.h"
 #include "tests/faults/run/leaks.h"
 #include "tests/faults/run/options.h"
 #include "tests/faults/run/reign_watcher.h"
@@ -152,6 +153,7 @@ absl::Status PlayRounds(const RunOptions& options, const Choices& choices,
   };
   const Micros end = began + absl::ToInt64Microseconds(options.length);
   ReignWatcher reigns(stage.site, began);
+  ControllerWatcher controllers(stage.site, began);
   Leaks leaks;
   uint64_t version = reigns.configuration_version();
   do {
@@ -175,6 +177,8 @@ absl::Status PlayRounds(const RunOptions& options, const Choices& choices,
     round.reigns = reigns.TakeReigns();
     round.leader_periods = reigns.TakeLeaderPeriods();
     round.joint_periods = reigns.TakeJointPeriods();
+    round.controller_periods = controllers.TakePeriods();
+    round.refusals = controllers.TakeRefusals();
     const uint64_t newest = reigns.configuration_version();
     round.configuration_changes = static_cast<int64_t>(newest - version);
     version = newest;

@@ -39,7 +39,8 @@ std::string ScrapeMetrics(const Site& site, Node broker) {
                                     "GET /metrics HTTP/1.0\r\n\r\n");
 }
 
-std::optional<int64_t> GaugeOf(absl::string_view page, absl::string_view name) {
+std::optional<int64_t> MetricOf(absl::string_view page,
+                                absl::string_view name) {
   for (absl::string_view line : absl::StrSplit(page, '\n')) {
     int64_t value = 0;
     if (absl::ConsumePrefix(&line, name) && absl::ConsumePrefix(&line, " ") &&
@@ -52,16 +53,28 @@ std::optional<int64_t> GaugeOf(absl::string_view page, absl::string_view name) {
 
 }  // namespace
 
+std::optional<BrokerMetrics> ReadBrokerMetrics(const Site& site, Node broker) {
+  const std::string page = ScrapeMetrics(site, broker);
+  const std::optional<int64_t> epoch =
+      MetricOf(page, "quorate_broker_controller_epoch");
+  if (!epoch.has_value()) return std::nullopt;
+  constexpr char kRefused[] =
+      R"(quorate_broker_refused_commands_total{kind="StaleController"})";
+  return BrokerMetrics{
+      .is_controller = MetricOf(page, "quorate_broker_is_controller") == 1,
+      .controller_epoch = *epoch,
+      .controller_id =
+          MetricOf(page, "quorate_broker_controller_id").value_or(0),
+      .refused_commands = MetricOf(page, kRefused).value_or(0)};
+}
+
 ControllerPoll PollControllers(const Site& site, int client) {
   ControllerPoll poll = {.call = Call::By(client, Now())};
   for (const Node node : site.Brokers()) {
     if (site.StateOf(node) != NodeState::kRunning) continue;
-    const std::string page = ScrapeMetrics(site, node);
-    const std::optional<int64_t> epoch =
-        GaugeOf(page, "quorate_broker_controller_epoch");
-    if (epoch.has_value() &&
-        GaugeOf(page, "quorate_broker_is_controller") == 1) {
-      poll.claims.push_back({node - kFirstBroker, *epoch});
+    const std::optional<BrokerMetrics> metrics = ReadBrokerMetrics(site, node);
+    if (metrics.has_value() && metrics->is_controller) {
+      poll.claims.push_back({node - kFirstBroker, metrics->controller_epoch});
     }
   }
   poll.call.End(Outcome::kOk, Now());
