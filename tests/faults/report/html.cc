@@ -264,6 +264,13 @@ std::string OldLeadersNote(const RoundFacts& round) {
     }
   }
   if (text.empty()) return "";
+  if (round.IsViolated()) {
+    return Element(
+        "p",
+        text +
+            "This round was violated, and two leaders can be the cause: they "
+            "must never both commit writes or answer linearizable reads.");
+  }
   return Element("p", text +
                           "This alone is no violation, because an old leader "
                           "needs time to notice that it has been replaced. "

@@ -327,6 +327,16 @@ TEST(HtmlTest, DrawsAnOldLeaderBesideItsSuccessor) {
                               "alone is no violation"));
 }
 
+TEST(HtmlTest, ExcusesNoLeaderInAViolatedRound) {
+  RunFacts facts = Broken();
+  facts.rounds[1].leader_periods = {{0, 3, 2, 8'000}, {6'000, 4, 1, 9'000}};
+  const std::string page = HtmlReport(facts);
+  EXPECT_THAT(page, HasSubstr("member 1. This round was violated"));
+  EXPECT_THAT(page, Not(HasSubstr("no violation")));
+  facts.rounds[0].leader_periods = facts.rounds[1].leader_periods;
+  EXPECT_EQ(CountOf(HtmlReport(facts), "no violation"), 1u);
+}
+
 TEST(HtmlTest, ExcusesOnlyALeaderOfAnOlderEpoch) {
   RunFacts facts = Sample();
   facts.rounds[0].leader_periods = {{0, 3, 2, 5'000}, {6'000, 4, 1, 9'000}};
