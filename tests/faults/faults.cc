@@ -3,7 +3,6 @@
 
 #include <unistd.h>
 
-#include <algorithm>
 #include <cstdint>
 #include <cstdlib>
 #include <filesystem>
@@ -116,7 +115,8 @@ void Declare(CommandLine& line, Flags& flags) {
       .Flag("--keep", &flags.run.keep, "keep it even if nothing was violated")
       .Option("--html", &flags.html, "FILE", "write a report with charts")
       .Flag("--json", &flags.json, "print the summary as JSON")
-      .Flag("--list", &flags.list, "print all workloads and faults, and end")
+      .Flag("--list", &flags.list,
+            "print all workloads, faults and planted bugs, and end")
       .Example("faults --minutes 30 --seed 7 --html report.html")
       .Example("faults --round 30s --broken stale-reads")
       .Example(
@@ -153,6 +153,12 @@ void List(const Console& console) {
     faults.Add({fault.kind.name, fault.what});
   }
   faults.Print(console);
+  console.out << "\n";
+  tools::Table bugs({"planted bug", "what is broken"});
+  for (const Breakage& breakage : AllBreakages()) {
+    bugs.Add({breakage.name, breakage.what});
+  }
+  bugs.Print(console);
   console.out << "\n";
   tools::Table broken({"broken", "seen by", "brought out by"});
   for (const Breakage& breakage : AllBreakages()) {
@@ -201,11 +207,8 @@ std::string CommandOf(const Flags& flags, const RunFacts& facts) {
 // Has the site run a broken program, or broken clients, with what shows that
 // they are.
 absl::Status Break(const std::string& name, RunOptions& run) {
-  const std::vector<Breakage>& all = AllBreakages();
-  const auto breakage =
-      std::find_if(all.begin(), all.end(),
-                   [&](const Breakage& one) { return one.name == name; });
-  if (breakage == all.end()) {
+  const Breakage* const breakage = FindBreakage(name);
+  if (breakage == nullptr) {
     return tools::UsageError(
         absl::StrCat("there is no broken program \"", name, "\"; see --list"));
   }
@@ -312,7 +315,10 @@ absl::Status Run(Flags& flags, const Console& console) {
   }
   facts->when = tools::FormatTime(absl::ToUnixMillis(began));
   facts->command = CommandOf(flags, *facts);
-  facts->planted_bug = flags.broken;
+  if (const Breakage* breakage = FindBreakage(flags.broken)) {
+    facts->planted_bug = breakage->name;
+    facts->what_is_broken = breakage->what;
+  }
   if (facts->IsViolated() || facts->IsTooBusy() || flags.run.keep) {
     place.Keep();
     facts->kept = place.path();

@@ -142,7 +142,8 @@ struct RunFacts {
   std::string kept = {};  // where histories and logs are; empty: nowhere
   Micros began = 0;       // on the clock of the calls
   bool was_interrupted = false;
-  std::string planted_bug = {};  // empty if there is none
+  std::string planted_bug = {};     // empty if there is none
+  std::string what_is_broken = {};  // a sentence about that bug
 
   // One more round, whose latencies are added to those of the run.
   void Add(RoundFacts round);

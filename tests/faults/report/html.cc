@@ -133,6 +133,12 @@ std::string ViolationSections(const RunFacts& facts) {
 // Says so if the run was interrupted or starved, or searched for a planted bug.
 std::string Notices(const RunFacts& facts) {
   std::string html;
+  if (!facts.planted_bug.empty()) {
+    absl::StrAppend(
+        &html, "<div class=\"verdict\"><b>", Escape(SearchResultOf(facts)),
+        "</b><br>What is broken on purpose: ", Escape(facts.what_is_broken),
+        "</div>\n");
+  }
   if (facts.was_interrupted) {
     html +=
         "<div class=\"verdict\"><b>Interrupted:</b> only what had happened "
@@ -146,10 +152,6 @@ std::string Notices(const RunFacts& facts) {
     absl::StrAppend(&html, "<div class=\"verdict\"><b>Too busy:</b> ",
                     facts.IsTooBusy() ? kTooBusyAdvice : "",
                     Element("ul", unjudged), "</div>\n");
-  }
-  if (!facts.planted_bug.empty()) {
-    absl::StrAppend(&html, "<div class=\"verdict\"><b>",
-                    Escape(SearchResultOf(facts)), "</b></div>\n");
   }
   return html;
 }

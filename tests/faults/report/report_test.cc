@@ -237,6 +237,20 @@ TEST(SummaryTest, OnlyARejectedHistoryFindsAPlantedBug) {
   }
 }
 
+TEST(SummaryTest, SaysWhatAPlantedBugBreaks) {
+  RunFacts facts = Broken();
+  facts.planted_bug = "stale-reads";
+  facts.what_is_broken = "A <defence> is off.";
+  facts.was_interrupted = true;
+  EXPECT_THAT(Printed(facts),
+              HasSubstr(": A <defence> is off.\nThe planted bug"));
+  const std::string page = HtmlReport(facts);
+  const size_t first_box = page.find("<div class=\"verdict");
+  EXPECT_THAT(
+      page.substr(first_box, page.find("</div>", first_box) - first_box),
+      HasSubstr("A &lt;defence&gt; is off."));
+}
+
 TEST(ViolationTest, ShowsTheLastCallsAndTheFaultsNearThem) {
   RoundFacts round = {.workloads = {{.verdict = Illegal("why", {})}},
                       .faults = {{"early", "a", true, 1'000, 2'000},

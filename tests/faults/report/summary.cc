@@ -113,7 +113,8 @@ void PrintVerdict(const RunFacts& facts, const Console& console) {
                 << kTooBusyAdvice << "\n";
   }
   if (!facts.planted_bug.empty()) {
-    console.out << SearchResultOf(facts) << "\n";
+    console.out << "What is broken on purpose: " << facts.what_is_broken << "\n"
+                << SearchResultOf(facts) << "\n";
   } else if (facts.ok()) {
     console.out << console.Paint(tools::Colour::kGreen, "OK") << "\n";
   }

@@ -11,9 +11,11 @@
 
 namespace quorate::faults {
 
-// What is wrong with each: tests/faults/broken/README.md.
 struct Breakage {
-  std::string name = {};      // as on the command line
+  std::string name = {};  // as on the command line
+  // One sentence that says what is broken, and which defence that is. The table
+  // of tests/faults/broken/README.md repeats it.
+  std::string what = {};
   bool is_brokerd = false;    // of brokerd, else of coordd
   std::string variable = {};  // QUORATE_BROKEN
   // If not kNone, clients are broken, and all programs are the real ones.
@@ -24,6 +26,9 @@ struct Breakage {
 };
 
 const std::vector<Breakage>& AllBreakages();
+
+// Returns nullptr if none has this name.
+const Breakage* FindBreakage(const std::string& name);
 
 }  // namespace quorate::faults
 

@@ -1,8 +1,13 @@
 #include "tests/faults/run/breakages.h"
 
+#include <fstream>
+#include <map>
 #include <set>
 #include <string>
+#include <vector>
 
+#include "absl/strings/match.h"
+#include "absl/strings/str_split.h"
 #include "gtest/gtest.h"
 #include "tests/faults/nemesis/fault.h"
 #include "tests/faults/workloads/all.h"
@@ -40,6 +45,24 @@ TEST(BreakagesTest, AreOfOnePartAndHaveNamesOfTheirOwn) {
     EXPECT_NE(breakage.variable.empty(),
               breakage.clients == ClientBreakage::kNone)
         << breakage.name;
+  }
+}
+
+TEST(BreakagesTest, HaveTheSentencesOfTheReadme) {
+  std::map<std::string, std::string> documented;
+  std::ifstream readme("tests/faults/broken/README.md");
+  for (std::string line; std::getline(readme, line);) {
+    if (!absl::StartsWith(line, "| `") || absl::StartsWith(line, "| `--"))
+      continue;
+    std::erase(line, '`');
+    const std::vector<std::string> cells =
+        absl::StrSplit(line.substr(2), " | ");
+    documented[cells.at(0)] = cells.at(2);
+  }
+  EXPECT_EQ(documented.size(), AllBreakages().size());
+  for (const Breakage& breakage : AllBreakages()) {
+    EXPECT_TRUE(absl::EndsWith(breakage.what, ".")) << breakage.name;
+    EXPECT_EQ(breakage.what, documented[breakage.name]) << breakage.name;
   }
 }
 
