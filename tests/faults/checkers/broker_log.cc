@@ -42,27 +42,43 @@ Place PlaceOf(const ReadMessage& read) {
 DescribedCall DescribeSend(const SentMessage& sent) {
   return {sent.call, absl::StrCat("send \"", sent.message, "\""),
           sent.end == MessageEnd::kAcknowledged
-              ? ToText(Place{sent.topic, sent.partition, sent.offset})
+              ? "acknowledged at " +
+                    ToText(Place{sent.topic, sent.partition, sent.offset})
               : "given up"};
+}
+
+// Returns the messages that were acknowledged before `end` was asked for, and
+// that it leaves out.
+std::vector<int> MissedBy(const PartitionEnd& end,
+                          const std::vector<SentMessage>& all) {
+  std::vector<int> missed;
+  for (int i = 0; i < std::ssize(all); ++i) {
+    const SentMessage& sent = all[i];
+    if (sent.end == MessageEnd::kAcknowledged && sent.offset >= end.offset &&
+        sent.call.Before(end.call) && sent.partition == end.partition &&
+        sent.topic == end.topic) {
+      missed.push_back(i);
+    }
+  }
+  return missed;
 }
 
 Verdict CheckEnds(const BrokerHistory& history) {
   for (const PartitionEnd& end : history.ends) {
-    for (int i = 0; i < std::ssize(history.sent); ++i) {
-      const SentMessage& sent = history.sent[i];
-      if (sent.end != MessageEnd::kAcknowledged || sent.offset < end.offset ||
-          !sent.call.Before(end.call) || sent.partition != end.partition ||
-          sent.topic != end.topic) {
-        continue;
-      }
-      return Illegal(
-          absl::StrCat(
-              "\"", sent.message,
-              "\" was acknowledged, and its partition later ended before it"),
-          {i},
-          {AsCulprit({end.call, "ask for the end",
-                      absl::StrCat("the next offset is ", end.offset)})});
-    }
+    const std::vector<int> missed = MissedBy(end, history.sent);
+    if (missed.empty()) continue;
+    const SentMessage& first = history.sent[missed.front()];
+    const std::string answer =
+        absl::StrCat("nothing from offset ", end.offset, " on");
+    return Illegal(
+        absl::StrCat("a reader would have missed ", missed.size(),
+                     " acknowledged message", missed.size() == 1 ? "" : "s",
+                     ": a broker said that partition ", end.topic, "/",
+                     end.partition, " had ", answer, ", although message \"",
+                     first.message, "\" had been acknowledged at offset ",
+                     first.offset),
+        {missed.front()},
+        {AsCulprit({end.call, "ask where the partition ends", answer})});
   }
   return {};
 }
@@ -118,9 +134,10 @@ class BrokerLogChecker {
     for (const ReadMessage& read : history_.log) {
       const Place place = PlaceOf(read);
       if (!sent_.contains(read.message)) {
-        return Illegal(absl::StrCat(ToText(place), " holds \"", read.message,
-                                    "\", which nobody has sent"),
-                       {});
+        return Illegal(
+            absl::StrCat("readers get a message that no producer sent: ",
+                         ToText(place), " holds \"", read.message, "\""),
+            {});
       }
       const auto [known, is_new] = log_.try_emplace(place, read.message);
       if (!is_new && known->second != read.message) {
@@ -137,7 +154,8 @@ class BrokerLogChecker {
     for (const int i : IndexOf(other)) both.push_back(i);
     std::sort(both.begin(), both.end());
     return Illegal(
-        absl::StrCat(ToText(place), " held \"", one, "\" and \"", other, "\""),
+        absl::StrCat("readers got different messages at one offset: ",
+                     ToText(place), " held \"", one, "\" and \"", other, "\""),
         std::move(both));
   }
 
@@ -147,9 +165,11 @@ class BrokerLogChecker {
       const Place place = PlaceOf(read);
       const auto found = log_.find(place);
       if (found == log_.end()) {
-        return Illegal(absl::StrCat("\"", read.message, "\" was read at ",
-                                    ToText(place), ", where nothing is now"),
-                       IndexOf(read.message));
+        return Illegal(
+            absl::StrCat("a message was lost after a consumer had read it: \"",
+                         read.message, "\" was read at ", ToText(place),
+                         ", where later readers find nothing"),
+            IndexOf(read.message));
       }
       if (found->second != read.message) {
         return TwoAt(place, read.message, found->second);
@@ -182,36 +202,42 @@ class BrokerLogChecker {
       case MessageEnd::kAcknowledged: {
         const Place told = {sent.topic, sent.partition, sent.offset};
         if (copies == 0) {
-          return absl::StrCat(name, "was acknowledged at ", ToText(told),
-                              " and is lost");
+          return absl::StrCat("an acknowledged message was lost: ", name,
+                              "was acknowledged at ", ToText(told),
+                              ", but readers do not find it");
         }
         if (found->second.front() != told) {
-          return absl::StrCat(name, "was acknowledged at ", ToText(told),
-                              " and stands at ", ToText(found->second.front()));
+          return absl::StrCat("an acknowledged message has moved: ", name,
+                              "was acknowledged at ", ToText(told),
+                              ", but readers find it at ",
+                              ToText(found->second.front()));
         }
         break;
       }
       case MessageEnd::kDeadLettered:
         if (letter == nullptr) {
-          return absl::StrCat(name, "is no dead letter, as was told");
+          return absl::StrCat(
+              "a dead letter was lost: ", name,
+              "was reported as a dead letter, but is not in the queue");
         }
         if (letter->replayed && copies == 0) {
-          return absl::StrCat(name,
-                              "was sent again from the dead letter queue and "
-                              "acknowledged, and is lost");
+          return absl::StrCat(
+              "a replayed dead letter was lost: ", name,
+              "was sent again and acknowledged, but readers do not find it");
         }
         most = (letter->attempts > 0 ? 1u : 0u) +
                static_cast<size_t>(letter->replays);
         break;
       case MessageEnd::kNeither:
-        return absl::StrCat(name,
-                            "was neither acknowledged nor made a dead letter");
+        return absl::StrCat(
+            "a producer dropped a message: ", name,
+            "was neither acknowledged nor stored as a dead letter");
     }
     if (copies <= most) return "";
-    return absl::StrCat(name, "is in the log ", copies, " times, at ",
-                        ToText(found->second[0]), " and ",
-                        ToText(found->second[1]), "; it was sent ", most,
-                        most == 1 ? " time" : " times");
+    return absl::StrCat("readers get a duplicate: ", name, "is in the log ",
+                        copies, " times, at ", ToText(found->second[0]),
+                        " and ", ToText(found->second[1]), "; it was sent ",
+                        most, most == 1 ? " time" : " times");
   }
 
   // Dead letters come when they come; all else is in the order of sending.
@@ -233,7 +259,8 @@ class BrokerLogChecker {
         const SentMessage& before =
             history_.sent[static_cast<size_t>(last.index)];
         return Illegal(
-            absl::StrCat("producer ", sent.producer, " sent \"", before.message,
+            absl::StrCat("readers get messages out of order: producer ",
+                         sent.producer, " sent \"", before.message,
                          "\" before \"", sent.message, "\"; in ", place.topic,
                          "/", place.partition, " they are at ", last.offset,
                          " and ", place.offset),

@@ -66,13 +66,15 @@ TEST_F(BrokerLogTest, RejectsALostMessage) {
   history_.log.pop_back();
   EXPECT_THAT(Check().operations, ElementsAre(1));
   EXPECT_THAT(Check().why,
-              HasSubstr("acknowledged at t/0 offset 1 and is lost"));
+              HasSubstr("an acknowledged message was lost: \"b\" of producer 0 "
+                        "was acknowledged at t/0 offset 1"));
 }
 
 TEST_F(BrokerLogTest, RejectsAMessageAtAnotherOffset) {
   Acknowledge("a");
   Acknowledge("b");
   history_.sent[1].offset = 7;
+  EXPECT_THAT(Check().why, HasSubstr("an acknowledged message has moved"));
   EXPECT_THAT(Check().operations, ElementsAre(1));
 }
 
@@ -80,6 +82,7 @@ TEST_F(BrokerLogTest, RejectsAMessageThatWasReadAndIsGone) {
   Send("a", MessageEnd::kOpen);
   history_.seen = {{.topic = "t", .offset = 0, .message = "a"}};
   EXPECT_THAT(Check().operations, ElementsAre(0));
+  EXPECT_THAT(Check().why, HasSubstr("lost after a consumer had read it"));
 }
 
 TEST_F(BrokerLogTest, RejectsTwoMessagesAtOneOffset) {
@@ -98,7 +101,7 @@ TEST_F(BrokerLogTest, RejectsADuplicate) {
 
 TEST_F(BrokerLogTest, RejectsAMessageThatNobodyHasSent) {
   Store("a");
-  EXPECT_THAT(Check().why, HasSubstr("nobody has sent"));
+  EXPECT_THAT(Check().why, HasSubstr("no producer sent"));
 }
 
 TEST_F(BrokerLogTest, RejectsAnotherOrderThanSent) {
@@ -139,7 +142,21 @@ TEST_F(BrokerLogTest, RejectsAnEndBeforeAnAcknowledgedMessage) {
                    {Call::At(9, 5), "t", 0, 1}};
   EXPECT_TRUE(Check().ok()) << Check().why;
   history_.ends.back().offset = 0;
-  EXPECT_THAT(Check().why, HasSubstr("ended before it"));
+  EXPECT_THAT(Check().why, HasSubstr("missed 1 acknowledged message:"));
+}
+
+TEST_F(BrokerLogTest, CountsWhatAReaderWouldHaveMissed) {
+  for (const char* message : {"a", "b", "c", "later"}) {
+    Acknowledge(message);
+    history_.sent.back().call = {0, 1, 4, Outcome::kOk};
+  }
+  history_.sent.back().call.returned = 6;
+  history_.ends = {{Call::At(9, 5), "t", 0, 1}};
+  EXPECT_EQ(Check().why,
+            "a reader would have missed 2 acknowledged messages: a broker said "
+            "that partition t/0 had nothing from offset 1 on, although message "
+            "\"b\" had been acknowledged at offset 1");
+  EXPECT_THAT(Check().operations, ElementsAre(1));
 }
 
 }  // namespace

@@ -26,24 +26,27 @@ Verdict CheckEffects(const EffectHistory& history) {
     const std::string& message = history.effects[i].message;
     const int index = static_cast<int>(i);
     if (logged.count(message) == 0) {
-      return Illegal(absl::StrCat("message ", message,
-                                  " has had an effect, and is not in the log"),
-                     {index}, {DescribeEffect(history.effects[i])});
+      return Illegal(
+          absl::StrCat("a processed message was lost: message ", message,
+                       " has had an effect, but is not in the log"),
+          {index}, {DescribeEffect(history.effects[i])});
     }
     const auto [first, is_new] = seen.emplace(message, index);
     if (!is_new) {
-      return WithCalls(Illegal(absl::StrCat("message ", message,
-                                            " has had its effect twice"),
-                               {first->second, index}),
-                       history.effects, DescribeEffect);
+      return WithCalls(
+          Illegal(absl::StrCat("a message was processed twice: message ",
+                               message, " has had its effect twice"),
+                  {first->second, index}),
+          history.effects, DescribeEffect);
     }
   }
   for (const ReadMessage& message : history.log) {
     if (seen.count(message.message) != 0) continue;
-    return Illegal(absl::StrCat("message ", message.message, ", at offset ",
-                                message.offset, " of ", message.topic, "/",
-                                message.partition, ", has had no effect"),
-                   {});
+    return Illegal(
+        absl::StrCat("a message was never processed: message ", message.message,
+                     ", at offset ", message.offset, " of ", message.topic, "/",
+                     message.partition, ", has had no effect"),
+        {});
   }
   return {};
 }

@@ -89,11 +89,12 @@ class PartitionChecker {
         progress.Add(operation.offset, operation.next);
       } else if (operation.offset > progress.end()) {
         return Illegal(
-            absl::StrCat(name_, ": ",
+            absl::StrCat("a consumer group skipped a message: in ", name_, ", ",
                          operation.action == GroupAction::kPoll
                              ? "a member read on from "
                              : "the committed offset was ",
-                         operation.offset, ", and nobody had processed offset ",
+                         operation.offset,
+                         ", but no member had processed offset ",
                          progress.end()),
             {i});
       }
@@ -114,7 +115,8 @@ class PartitionChecker {
       if (Of(i).action != GroupAction::kLook) continue;
       if (Of(i).offset >= Of(highest).offset) continue;
       return Illegal(
-          absl::StrCat(name_, ": the committed offset was ", Of(i).offset,
+          absl::StrCat("a consumer group lost its progress: in ", name_,
+                       ", the committed offset was ", Of(i).offset,
                        " after it had been ", Of(highest).offset),
           {std::min(i, highest), std::max(i, highest)});
     }

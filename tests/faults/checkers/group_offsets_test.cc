@@ -72,7 +72,9 @@ TEST_F(GroupOffsetsTest, RejectsACommitOfWhatNobodyHasProcessed) {
   Poll(0, 5, 9);
   Look(9);
   EXPECT_THAT(Check().operations, ElementsAre(2));
-  EXPECT_THAT(Check().why, HasSubstr("nobody had processed offset 5"));
+  EXPECT_THAT(Check().why,
+              HasSubstr("skipped a message: in t/0, the committed offset was "
+                        "9, but no member had processed offset 5"));
 }
 
 TEST_F(GroupOffsetsTest, RejectsAMemberThatBeginsTooLate) {
