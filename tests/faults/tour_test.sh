@@ -6,8 +6,8 @@
 
 set -euo pipefail
 
-# As the tour says, a round can miss the race that shows the planted bug. A round
-# on a starved machine gives no verdict. Any other difference fails at once.
+# As the tour says, a single round can miss the race that shows the planted bug. A
+# round on a starved machine gives no verdict. Any other difference fails at once.
 MAX_RUNS=10
 
 tour=$(realpath -- "$1")
@@ -25,7 +25,10 @@ check() {
     echo "\$ $1"
     status=0
     "${bin}/faults" "${words[@]:1}" > "${summary}" 2>&1 < /dev/null || status=$?
-    ((status == 7)) || grep --quiet 'was NOT FOUND' "${summary}" || break
+    if ((status != 7)); then
+      [[ "$1" == *' --rounds 1 '* ]] || break
+      grep --quiet 'was NOT FOUND' "${summary}" || break
+    fi
     cat -- "${summary}"
   done
   ((status == 0)) || fail "exit code ${status}"
@@ -44,8 +47,17 @@ done < <(/usr/bin/python3 -c '
 import re, sys
 for block in re.findall(r"^\$ (tools/faults .*?)\n```", sys.stdin.read(), re.M | re.S):
     print(block, end="\0")' < "${tour}")
-((commands == 2)) || fail "expected two commands in the tour, found ${commands}"
+((commands == 4)) || fail "expected four commands in the tour, found ${commands}"
 
 grep --quiet -E 'old \{1 2 3\}, new \{[123]\}' out/split.html ||
   fail "out/split.html does not name the voters of the joint configuration"
 grep --quiet 'was FOUND' out/lost.html || fail "out/lost.html does not show the bug"
+! grep --quiet 'no violation' out/lost.html || fail "out/lost.html excuses a leader"
+for page in out/{fenced,unfenced}.html; do
+  grep --quiet -E 'broker [123], epoch [2-9]' "${page}" ||
+    fail "${page} does not show the new controller"
+done
+grep --quiet -E 'broker [123] refused [1-9]' out/fenced.html ||
+  fail "out/fenced.html shows no refused command"
+grep --quiet 'older controller epoch, is off' out/unfenced.html ||
+  fail "out/unfenced.html does not say what is broken"
