@@ -307,7 +307,7 @@ svg .band { fill: #d9641c; opacity: 0.1; }
 svg .reign, svg .call { fill: #1f6fb4; }
 svg .joint { fill: #6d28d9; }
 svg .controller { fill: #0f766e; }
-svg .refusal { fill: #0f766e; stroke: #0f766e; stroke-width: 5px; }
+svg .refusal { fill: #333; stroke: #333; stroke-width: 5px; }
 svg .culprit { fill: #c81e1e; }
 svg .suspect { fill: #e6b422; }
 svg .unanswered { fill: #9aa3ad; }

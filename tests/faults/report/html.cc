@@ -39,6 +39,7 @@ code span { display: inline-block; }
 .scroll-hint { display: none; }
 @media (max-width: 800px) {
   .scroll-hint { display: block; }
+  .calls th, .calls td { padding-right: 4px; }
   .columns table { font-size: 11px; }
   .columns th, .columns td { padding-right: 6px; }
 }
@@ -211,7 +212,8 @@ std::string Tiles(const RunFacts& facts) {
       CountTile(operations, "operation", "operations"),
       CountTile(faults, "fault", "faults"),
       CountTile(static_cast<int64_t>(facts.rounds.size()), "round", "rounds"),
-      CountTile(ElectionsOf(facts), "election seen", "elections seen"),
+      CountTile(ElectionsOf(facts), "election in the ensemble",
+                "elections in the ensemble"),
       CountTile(ConfigurationChangesOf(facts), "change of the configuration",
                 "changes of the configuration"),
       "</div>\n");

@@ -364,6 +364,7 @@ TEST(HtmlTest, HasARowForTheControllerWheneverBrokersTakePart) {
   EXPECT_THAT(HtmlReport(facts), Not(HasSubstr("Controller of the brokers")));
   facts.brokers = 3;
   EXPECT_EQ(CountOf(HtmlReport(facts), "Controller of the brokers"), 2u);
+  EXPECT_THAT(HtmlReport(facts), HasSubstr("elections in the ensemble"));
 }
 
 TEST(HtmlTest, DrawsTwoControllersAtATime) {
