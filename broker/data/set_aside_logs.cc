@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstddef>
 #include <filesystem>
@@ -22,6 +23,8 @@ namespace {
 
 constexpr char kDeletedMessage[] = "deleted a log that was set aside";
 constexpr char kSpaceIsNeeded[] = "the disk is running out of space";
+// An empty file in the folder of a damaged log.
+constexpr char kDamagedMark[] = "damaged";
 
 bool IsRealFolder(const std::filesystem::path& path) {
   std::error_code ignored;
@@ -52,7 +55,7 @@ absl::Status ExplainFailedMove(const absl::Status& why,
 }  // namespace
 
 void SetAsideLogs::Refresh() {
-  std::map<Key, Entry> found;
+  Entries found;
   uint64_t total_bytes = 0;
   for (const auto& path : storage::EntriesOf(SetAsideDirectory(directory_))) {
     const std::string name = path.filename();
@@ -72,7 +75,8 @@ void SetAsideLogs::Refresh() {
               .value_or(StoredLog{of->first, of->second, key.second});
       const absl::StatusOr<LogExtent> extent = MeasureLog(files_, log);
       if (!extent.ok()) continue;
-      found[key] = {log, *extent};
+      std::error_code ignored;
+      found[key] = {log, *extent, exists(path / kDamagedMark, ignored)};
     }
     total_bytes += found[key].extent.size_bytes;
   }
@@ -81,7 +85,8 @@ void SetAsideLogs::Refresh() {
 }
 
 absl::Status SetAsideLogs::Add(const std::string& topic, int32_t partition,
-                               int64_t now_ms, absl::string_view why) {
+                               int64_t now_ms, Reason reason) {
+  const bool is_damaged = reason == Reason::kDamaged;
   const std::string name = LogName(topic, partition);
   const StoredLog log = LogInDirectory(directory_, topic, partition);
   ASSIGN_OR_RETURN(const LogExtent extent, MeasureLog(files_, log));
@@ -96,17 +101,28 @@ absl::Status SetAsideLogs::Add(const std::string& topic, int32_t partition,
     absl::Status moved = MoveLogAside(files_, directory_, log, folder);
     // The move may also fail after it has renamed the folder.
     if (IsRealFolder(folder)) {
-      const Entry entry = {{topic, partition, folder}, extent};
+      // Without the mark, a restart only forgets that this log goes first.
+      if (is_damaged) {
+        files_
+            .Open(storage::JoinPath(folder, kDamagedMark),
+                  storage::OpenMode::kCreate)
+            .IgnoreError();
+      }
+      const Entry entry = {{topic, partition, folder}, extent, is_damaged};
       entries_[{now_ms, folder}] = entry;
       size_bytes_ += extent.size_bytes;
-      Report("set a log aside", entry, why);
+      Report("set a log aside", entry,
+             is_damaged ? "it is damaged, and is copied again from the leader"
+                        : "the controller no longer lists it for this broker");
       return moved;
     }
     if (!storage::IsExhausted(moved))
       return ExplainFailedMove(moved, directory_);
     if (!storage::IsDiskFull(moved)) return moved;
-    if (entries_.empty()) break;
-    DeleteOldest(kSpaceIsNeeded);
+    const auto first = FirstToGiveWay();
+    if (first == entries_.end() || (is_damaged && !first->second.is_damaged))
+      break;
+    Delete(first, kSpaceIsNeeded);
   }
   // Otherwise, moving replicas away could never free a full disk.
   Report("deleting a log that cannot be set aside", {log, extent},
@@ -116,10 +132,19 @@ absl::Status SetAsideLogs::Add(const std::string& topic, int32_t partition,
 
 bool SetAsideLogs::DeleteOneIfDue(int64_t now_ms, bool disk_refuses_writes) {
   if (entries_.empty()) return false;
-  const bool has_expired = entries_.begin()->first.first <= now_ms - kKeepMs;
-  if (!has_expired && !disk_refuses_writes && !IsShortOfSpace()) return false;
-  DeleteOldest(has_expired ? "it was kept for three days" : kSpaceIsNeeded);
+  if (entries_.begin()->first.first <= now_ms - kKeepMs) {
+    Delete(entries_.begin(), "it was kept for three days");
+    return true;
+  }
+  if (!disk_refuses_writes && !IsShortOfSpace()) return false;
+  Delete(FirstToGiveWay(), kSpaceIsNeeded);
   return true;
+}
+
+SetAsideLogs::Entries::iterator SetAsideLogs::FirstToGiveWay() {
+  const auto damaged = std::ranges::find_if(
+      entries_, [](const auto& each) { return each.second.is_damaged; });
+  return damaged == entries_.end() ? entries_.begin() : damaged;
 }
 
 bool SetAsideLogs::IsShortOfSpace() const {
@@ -131,9 +156,9 @@ bool SetAsideLogs::IsShortOfSpace() const {
 }
 
 // After an error, the next Refresh() finds the folder again.
-void SetAsideLogs::DeleteOldest(absl::string_view why) {
-  const Entry entry = entries_.begin()->second;
-  entries_.erase(entries_.begin());
+void SetAsideLogs::Delete(Entries::iterator which, absl::string_view why) {
+  const Entry entry = which->second;
+  entries_.erase(which);
   const absl::Status deleted = DeleteFolder(files_, entry.log.folder);
   size_bytes_ -= entry.extent.size_bytes;
   if (deleted.ok()) return Report(kDeletedMessage, entry, why);

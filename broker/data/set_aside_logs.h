@@ -1,9 +1,9 @@
 // SetAsideLogs: keeps the logs that a broker's image no longer lists, because
 // the image may be wrong, and damaged logs, because the other replicas may be
-// damaged too. It deletes them after three days, or sooner if the
-// disk runs out of space.
+// damaged too. It deletes them after three days, or sooner if the disk runs out
+// of space. Damaged logs then go first, because the others may have no copy.
 //
-// The folders' names hold all state, so an operator may move or delete them.
+// The folders hold all state, so an operator may move or delete them.
 // FileSystem cannot list or remove directories, so those calls bypass it.
 //
 // Not thread-safe, except for size_bytes(). Times are milliseconds since 1970.
@@ -32,6 +32,8 @@ class SetAsideLogs {
   // disk, is free.
   static constexpr uint64_t kReserveBytes = uint64_t{256} << 20;
 
+  enum class Reason { kUnlisted, kDamaged };
+
   // `files` and `logger` must outlive it; `logger` may be null.
   SetAsideLogs(storage::FileSystem& files, std::string log_directory,
                server::Logger* logger)
@@ -40,11 +42,11 @@ class SetAsideLogs {
   // Finds the folders that are there now.
   void Refresh();
   // Sets a log aside that is no longer in use, or removes it if it is empty.
-  // `why` is for the log line. After an error, call it again.
+  // After an error, call it again.
   absl::Status Add(const std::string& topic, int32_t partition, int64_t now_ms,
-                   absl::string_view why);
-  // Deletes the oldest log if it has expired or its space is needed. Returns
-  // false if there was nothing to do.
+                   Reason reason);
+  // Deletes a log that has expired, or whose space is needed. Returns false
+  // if there was nothing to do.
   bool DeleteOneIfDue(int64_t now_ms, bool disk_refuses_writes);
 
   uint64_t size_bytes() const { return size_bytes_.load(); }
@@ -53,19 +55,23 @@ class SetAsideLogs {
   struct Entry {
     StoredLog log;
     LogExtent extent;
+    bool is_damaged = false;
   };
   // When the log was set aside, and its folder.
   using Key = std::pair<int64_t, std::string>;
+  using Entries = std::map<Key, Entry>;
 
   bool IsShortOfSpace() const;
-  void DeleteOldest(absl::string_view why);
+  // The oldest damaged log, or else the oldest log.
+  Entries::iterator FirstToGiveWay();
+  void Delete(Entries::iterator which, absl::string_view why);
   void Report(absl::string_view message, const Entry& entry,
               absl::string_view why) const;
 
   storage::FileSystem& files_;
   const std::string directory_;
   server::Logger* const logger_;
-  std::map<Key, Entry> entries_;
+  Entries entries_;
   std::atomic<uint64_t> size_bytes_ = 0;
 };
 

@@ -13,6 +13,7 @@
 #include "absl/strings/string_view.h"
 #include "broker/data/testing/hooked_file_system.h"
 #include "broker/log/partition_log.h"
+#include "broker/log/segment.h"
 #include "broker/record/record_batch.h"
 #include "coord/runtime/logger.h"
 #include "coord/runtime/posix_file_system.h"
@@ -24,6 +25,8 @@ namespace {
 
 class SetAsideLogsTest : public testing::Test {
  protected:
+  using Reason = SetAsideLogs::Reason;
+
   SetAsideLogsTest() {
     std::filesystem::remove_all(directory_);
     std::filesystem::create_directories(directory_);
@@ -37,9 +40,10 @@ class SetAsideLogsTest : public testing::Test {
     ASSERT_TRUE(log->AppendAsLeader(&batch, 1).ok());
     log->FinishSync(*log->BeginSync(), absl::OkStatus());
   }
-  void SetAside(const std::string& topic, int64_t now_ms) {
+  void SetAside(const std::string& topic, int64_t now_ms,
+                Reason reason = Reason::kUnlisted) {
     WriteLog(topic);
-    ASSERT_TRUE(logs_.Add(topic, 0, now_ms, "a test").ok());
+    ASSERT_TRUE(logs_.Add(topic, 0, now_ms, reason).ok());
   }
   std::string Folders() const {
     std::set<std::string> names;
@@ -77,24 +81,24 @@ TEST_F(SetAsideLogsTest, KeepsEachLogOfOneName) {
   EXPECT_TRUE(
       HasLogged(R"(topic="t.x" partition=0 start_offset=0 end_offset=2)"));
   EXPECT_TRUE(HasLogged(parent_ + "/t.x-0.6"));
-  EXPECT_TRUE(HasLogged(R"(why="a test")"));
+  EXPECT_TRUE(HasLogged("no longer lists it"));
 }
 
 TEST_F(SetAsideLogsTest, NamesAFolderThatItCannotUseAndTheCure) {
   WriteLog("t");
   std::filesystem::create_symlink("missing-disk", parent_);
-  const absl::Status refused = logs_.Add("t", 0, 5, "a test");
+  const absl::Status refused = logs_.Add("t", 0, 5, Reason::kUnlisted);
   EXPECT_TRUE(absl::StrContains(refused.message(), "into " + parent_))
       << refused;
   EXPECT_TRUE(absl::StrContains(refused.message(), "move it away"));
   std::filesystem::remove(parent_);
-  ASSERT_TRUE(logs_.Add("t", 0, 5, "a test").ok());
+  ASSERT_TRUE(logs_.Add("t", 0, 5, Reason::kUnlisted).ok());
   EXPECT_EQ(logs_.size_bytes(), batch_.size());
 }
 
 TEST_F(SetAsideLogsTest, RemovesAnEmptyLog) {
   ASSERT_TRUE(PartitionLog::Create(files_, directory_, "t-0", 7).ok());
-  ASSERT_TRUE(logs_.Add("t", 0, 5, "a test").ok());
+  ASSERT_TRUE(logs_.Add("t", 0, 5, Reason::kUnlisted).ok());
   EXPECT_EQ(Folders(), "");
   EXPECT_TRUE(PartitionLog::List(files_, directory_)->empty());
 }
@@ -127,14 +131,43 @@ TEST_F(SetAsideLogsTest, OnAFullDiskOlderLogsGiveWay) {
   SetAside("b", 2);
   WriteLog("c");
   RefuseNewFilesWhileHolding(2 * batch_.size());
-  ASSERT_TRUE(logs_.Add("c", 0, 3, "a test").ok());
+  ASSERT_TRUE(logs_.Add("c", 0, 3, Reason::kUnlisted).ok());
   EXPECT_EQ(Folders(), "b-0.2 c-0.3");
+}
+
+TEST_F(SetAsideLogsTest, ADamagedLogGivesWayFirstAlsoAfterARestart) {
+  SetAside("only", 1);
+  SetAside("a", 2, Reason::kDamaged);
+  SetAside("b", 3, Reason::kDamaged);
+  EXPECT_TRUE(logs_.DeleteOneIfDue(4, /*disk_refuses_writes=*/true));
+  EXPECT_EQ(Folders(), "b-0.3 only-0.1");
+  SetAsideLogs restarted(files_, directory_, &logger_);
+  restarted.Refresh();
+  EXPECT_TRUE(restarted.DeleteOneIfDue(4, /*disk_refuses_writes=*/true));
+  EXPECT_EQ(Folders(), "only-0.1");
+}
+
+TEST_F(SetAsideLogsTest, OnAFullDiskADamagedLogDisplacesNoWholeOne) {
+  SetAside("only", 1);
+  WriteLog("t");
+  RefuseNewFilesWhileHolding(batch_.size());
+  ASSERT_TRUE(logs_.Add("t", 0, 2, Reason::kDamaged).ok());
+  EXPECT_EQ(Folders(), "only-0.1");
+  EXPECT_TRUE(PartitionLog::List(files_, directory_)->empty());
+}
+
+TEST_F(SetAsideLogsTest, SetsALogAsideWhoseSegmentIsADanglingLink) {
+  WriteLog("t");
+  std::filesystem::create_symlink("missing",
+                                  directory_ + "/t-0/" + SegmentName(2));
+  ASSERT_TRUE(logs_.Add("t", 0, 5, Reason::kDamaged).ok());
+  EXPECT_EQ(Folders(), "t-0.5");
 }
 
 TEST_F(SetAsideLogsTest, ALogThatFillsTheDiskIsDeletedAndReported) {
   WriteLog("t");
   RefuseNewFilesWhileHolding(0);
-  ASSERT_TRUE(logs_.Add("t", 0, 1, "a test").ok());
+  ASSERT_TRUE(logs_.Add("t", 0, 1, Reason::kUnlisted).ok());
   EXPECT_TRUE(PartitionLog::List(files_, directory_)->empty());
   EXPECT_TRUE(HasLogged("cannot be set aside"));
 }
