@@ -1,6 +1,9 @@
 #include "broker/processor/position_check.h"
 
 #include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -15,53 +18,81 @@
 #include "coord/base/status_macros.h"
 
 namespace quorate::broker {
+namespace {
 
-absl::Status PositionCheck::Check(uint64_t topic_id,
-                                  const TopicPartition& partition) {
-  ASSIGN_OR_RETURN(const auto last,
-                   sources_.LastProcessed(topic_id, partition));
-  if (!last) return absl::OkStatus();
-  if (reader_ == nullptr) {
-    ASSIGN_OR_RETURN(
-        reader_,
-        Consumer::Create(
-            {.client = client_,
-             .fetch = {.wait_ms = 10, .max_bytes = 1, .max_buffered_bytes = 1},
-             .max_records = 1}));
-  }
-  const absl::StatusOr<ConsumedRecord> found =
-      Read(topic_id, partition, last->offset);
-  RETURN_IF_ERROR(reader_->Assign({}));
-  if (Is(found.status(), ErrorKind::kOffsetOutOfRange)) return absl::OkStatus();
-  if (!found.ok() || last->Is(*found)) return found.status();
+absl::Status OtherRecordError(const ConsumedRecord& found) {
   return BrokerError(
       ErrorKind::kOffsetOutOfRange,
       absl::StrCat("the database has processed another record at offset ",
-                   last->offset, " of ", ToString(partition),
+                   found.offset, " of ", ToString(found.partition),
                    " than the log has there. The log has lost records, and new "
                    "ones would be skipped"));
 }
 
-absl::StatusOr<ConsumedRecord> PositionCheck::Read(
-    uint64_t topic_id, const TopicPartition& partition, int64_t offset) {
-  RETURN_IF_ERROR(reader_->Assign({{partition, offset}}));
+}  // namespace
+
+absl::Status PositionCheck::Check(
+    uint64_t topic_id, const std::vector<TopicPartition>& partitions) {
+  unchecked_.clear();
+  std::map<TopicPartition, std::optional<int64_t>> offsets;
+  for (const TopicPartition& partition : partitions) {
+    ASSIGN_OR_RETURN(const auto last,
+                     sources_.LastProcessed(topic_id, partition));
+    if (!last) continue;
+    unchecked_.emplace(partition, *last);
+    offsets[partition] = last->offset;
+  }
+  if (offsets.empty()) return absl::OkStatus();
+  if (reader_ == nullptr) RETURN_IF_ERROR(CreateReader(offsets.size() > 1));
+  RETURN_IF_ERROR(reader_->Assign(offsets));
+  absl::Status same = CompareAll(topic_id);
+  same.Update(reader_->Assign({}));
+  return same;
+}
+
+absl::Status PositionCheck::CreateReader(bool for_many) {
+  ConsumerOptions options = {.client = client_,
+                             .fetch = {.out_of_range = OffsetReset::kLatest,
+                                       .wait_ms = 10,
+                                       .max_buffered_bytes = 1}};
+  // One batch is enough, and any more would only load a slow link.
+  if (!for_many) options.fetch.max_bytes = 1;
+  // The log has no record in that place.
+  options.on_reset = [this](const PositionReset& reset) {
+    unchecked_.erase(reset.partition);
+  };
+  ASSIGN_OR_RETURN(reader_, Consumer::Create(std::move(options)));
+  return absl::OkStatus();
+}
+
+absl::Status PositionCheck::CompareAll(uint64_t topic_id) {
   // On a slow link, a fetch can take longer than any other call.
-  const int64_t deadline_ms = MonotonicMs() + client_.call_timeout_ms;
-  std::vector<ConsumedRecord> records;
-  while (records.empty()) {
-    ASSIGN_OR_RETURN(records, reader_->Poll(/*timeout_ms=*/200));
-    if (!records.empty() || MonotonicMs() < deadline_ms) continue;
+  int64_t deadline_ms = MonotonicMs() + client_.call_timeout_ms;
+  while (!unchecked_.empty()) {
+    ASSIGN_OR_RETURN(const std::vector<ConsumedRecord> records,
+                     reader_->Poll(/*timeout_ms=*/200));
+    for (const ConsumedRecord& record : records) {
+      const auto entry = unchecked_.extract(record.partition);
+      if (entry.empty()) continue;
+      const std::string& topic = record.partition.topic;
+      ASSIGN_OR_RETURN(const uint64_t read_id, reader_->TopicId(topic));
+      if (read_id != topic_id) {
+        return BrokerError(
+            ErrorKind::kNoTopic,
+            absl::StrCat("topic ", topic, " was deleted and recreated"));
+      }
+      if (!entry.mapped().Is(record)) return OtherRecordError(record);
+      deadline_ms = MonotonicMs() + client_.call_timeout_ms;
+    }
+    if (unchecked_.empty() || MonotonicMs() < deadline_ms) continue;
     RETURN_IF_ERROR(reader_->Obstacle());
-    if (reader_->HighWatermarks().empty()) continue;
+    const auto& [partition, last] = *unchecked_.begin();
+    if (!reader_->HighWatermarks().contains(partition)) continue;
     return absl::UnavailableError(
         absl::StrCat("the leader of ", ToString(partition),
-                     " does not serve offset ", offset, " yet"));
+                     " does not serve offset ", last.offset, " yet"));
   }
-  ASSIGN_OR_RETURN(const uint64_t read_id, reader_->TopicId(partition.topic));
-  if (read_id == topic_id) return std::move(records.front());
-  return BrokerError(
-      ErrorKind::kNoTopic,
-      absl::StrCat("topic ", partition.topic, " was deleted and recreated"));
+  return absl::OkStatus();
 }
 
 }  // namespace quorate::broker

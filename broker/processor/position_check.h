@@ -6,13 +6,13 @@
 #define QUORATE_BROKER_PROCESSOR_POSITION_CHECK_H_
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <utility>
+#include <vector>
 
 #include "absl/status/status.h"
-#include "absl/status/statusor.h"
 #include "broker/client/client_options.h"
-#include "broker/client/consumed_record.h"
 #include "broker/client/consumer.h"
 #include "broker/client/topic_partition.h"
 #include "broker/processor/topic_sources.h"
@@ -25,18 +25,20 @@ class PositionCheck {
   PositionCheck(TopicSources& sources, ClientOptions client)
       : sources_(sources), client_(std::move(client)) {}
 
-  // Fails with OffsetOutOfRange if the log has another record in that place.
+  // Fails with OffsetOutOfRange if a log has another record in that place.
   // Succeeds if there is nothing to compare, as after retention. Other errors
-  // are those of the database and of a consumer.
-  absl::Status Check(uint64_t topic_id, const TopicPartition& partition);
+  // are those of the database and of a consumer. All of `partitions` belong to
+  // the topic with that id.
+  absl::Status Check(uint64_t topic_id,
+                     const std::vector<TopicPartition>& partitions);
 
  private:
-  absl::StatusOr<ConsumedRecord> Read(uint64_t topic_id,
-                                      const TopicPartition& partition,
-                                      int64_t offset);
+  absl::Status CreateReader(bool for_many);
+  absl::Status CompareAll(uint64_t topic_id);
 
   TopicSources& sources_;
   const ClientOptions client_;
+  std::map<TopicPartition, ProcessedRecord> unchecked_;
   std::unique_ptr<Consumer> reader_;  // created when it is first needed
 };
 
