@@ -109,6 +109,45 @@ absl::Status CheckReadersOf(const std::string& path, const client::Acl& acl,
   return absl::OkStatus();
 }
 
+// Whether `wider` lets somebody read whom `narrower` does not.
+bool HasOtherReader(const client::Acl& wider, client::Acl narrower) {
+  const auto may_not_read = [](const client::AclEntry& entry) {
+    return (entry.permissions & client::kRead) == 0;
+  };
+  std::erase_if(narrower, may_not_read);
+  if (std::ranges::count(narrower, "world", &client::AclEntry::scheme) > 0)
+    return false;
+  return std::ranges::any_of(wider, [&](const client::AclEntry& entry) {
+    return !may_not_read(entry) && entry.scheme != "auth" &&
+           !IsAmongReaders(entry, narrower);
+  });
+}
+
+// Returns `level` without the znodes that are more private than `top`, and
+// would gain one of `readers`. Those are added to `kept`.
+absl::StatusOr<AclLevel> WithoutPrivate(const Pipeline& pipeline,
+                                        const AclLevel& level,
+                                        const client::Acl& top,
+                                        const client::Acl& readers,
+                                        AclLevel& kept) {
+  AclLevel others;
+  const auto take = [&](size_t i, absl::StatusOr<client::ReadResult> found) {
+    const auto* has =
+        found.ok() ? &std::get<client::AclAndStat>(*found).acl : nullptr;
+    const bool is_kept = has != nullptr && HasOtherReader(top, *has) &&
+                         HasOtherReader(readers, *has);
+    (is_kept ? kept : others).push_back(level[i]);
+    // The write meets these errors again.
+    return client::IsError(found.status(), "NoNode") ||
+                   client::IsError(found.status(), "NoAuth")
+               ? absl::OkStatus()
+               : found.status();
+  };
+  RETURN_IF_ERROR(pipeline.Read(
+      level.size(), [&](size_t i) { return client::GetAcl{level[i]}; }, take));
+  return others;
+}
+
 }  // namespace
 
 absl::Status CheckNoOtherReaderBelow(Context& context, const std::string& path,
@@ -150,9 +189,12 @@ absl::Status CheckNoOtherReaderBelow(Context& context, const std::string& path,
 
 absl::StatusOr<SubtreeAclResult> SetSubtreeAcl(Context& context,
                                                const std::string& path,
-                                               const client::Acl& acl) {
+                                               const client::Acl& acl,
+                                               bool force) {
   ASSIGN_OR_RETURN(client::Session * session, context.Session());
   const Pipeline pipeline(*session, context.timeout());
+  ASSIGN_OR_RETURN(const client::Acl readers, ReadersOfAcl(context, acl));
+  ASSIGN_OR_RETURN(const client::AclAndStat top, session->GetAcl(path));
   SubtreeAclResult result;
   absl::Status refusal;
   // Parents come first, so that a znode that is created meanwhile inherits the
@@ -162,8 +204,13 @@ absl::StatusOr<SubtreeAclResult> SetSubtreeAcl(Context& context,
     AclLevel next;
     ASSIGN_OR_RETURN(const AclLevel before,
                      ListAclLevel(pipeline, level, next));
+    AclLevel changed = level;
+    if (!force) {
+      ASSIGN_OR_RETURN(changed, WithoutPrivate(pipeline, level, top.acl,
+                                               readers, result.kept));
+    }
     const auto take = [&](size_t i, absl::StatusOr<client::WriteResult> set) {
-      if (level[i] == path) {
+      if (changed[i] == path) {
         if (set.ok()) result.top = *set;
         return set.status();
       }
@@ -176,8 +223,10 @@ absl::StatusOr<SubtreeAclResult> SetSubtreeAcl(Context& context,
       return absl::OkStatus();
     };
     RETURN_IF_ERROR(pipeline.Write(
-        level.size(),
-        [&](size_t i) { return client::SetAcl{.path = level[i], .acl = acl}; },
+        changed.size(),
+        [&](size_t i) {
+          return client::SetAcl{.path = changed[i], .acl = acl};
+        },
         take));
     ASSIGN_OR_RETURN(const AclLevel after, ListAclLevel(pipeline, level, next));
     for (const std::string& hidden : after) {

@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <string>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -22,13 +23,17 @@ absl::Status CheckNoOtherReaderBelow(Context& context, const std::string& path,
 struct SubtreeAclResult {
   client::WriteResult top;
   size_t descendants = 0;
+  std::vector<std::string> kept;
 };
 
 // Gives `acl` to `path` and all its descendants, but not atomically. It goes on
-// after a descendant's NoAuth, and returns that error at the end.
+// after a descendant's NoAuth, and returns that error at the end. Without
+// `force`, a descendant keeps its ACL if that is more private than the one of
+// `path` was, and `acl` would give it another reader.
 absl::StatusOr<SubtreeAclResult> SetSubtreeAcl(Context& context,
                                                const std::string& path,
-                                               const client::Acl& acl);
+                                               const client::Acl& acl,
+                                               bool force);
 
 }  // namespace quorate::tools
 
