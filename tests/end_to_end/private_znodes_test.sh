@@ -28,8 +28,11 @@ expect 0 "warning: you may not list /team/a," acl set /team auth::cdrwa \
   "${bob[@]}"
 expect 1 "NoAuth for /team/a*only a part" acl set -r /team auth::cdrwa \
   "${bob[@]}"
-expect 0 "descendants changed: 3" acl set -r /team auth::cdrwa "${ann[@]}" \
-  "${bob[@]}"
+expect 0 "/team/a keeps its ACL*descendants changed: 2" acl set -r /team \
+  auth::cdrwa "${ann[@]}" "${bob[@]}"
+expect 1 NoAuth get /team/a "${bob[@]}"
+expect 0 "descendants changed: 3" acl set -r /team auth::cdrwa --force \
+  "${ann[@]}" "${bob[@]}"
 expect 1 NoAuth get /team/a/b/secret
 expect 2 "digest:bob could still read /team/a;" acl set /team auth::cdrwa \
   "${ann[@]}"
@@ -54,6 +57,10 @@ within 60 test -s token
 arguments=$(tr '\0' ' ' < "/proc/$!/cmdline")
 [[ "${arguments}" == *lock* && "${arguments}" != *s3cret* ]] ||
   fail "the process list shows: ${arguments}"
+
+echo "a local cluster starts although its gRPC port is closed to clients"
+cluster_up closed --members 1 --coordd-flag --zookeeper-clients-only > /dev/null
+expect 0 "" cluster restart 1 --dir closed
 
 echo "only its owner can read a backup"
 umask 022

@@ -89,8 +89,11 @@ class Look {
     }
     if (!NeedsQuorum(what_) || !any_serves) return absl::OkStatus();
     // Not a read of a znode, which an ACL may forbid.
-    return admin_->Read(client::Sync{}, client::Consistency::kLinearizable)
-        .status();
+    const absl::Status synced =
+        admin_->Read(client::Sync{}, client::Consistency::kLinearizable)
+            .status();
+    // With --zookeeper-clients-only, the members' own reports must do.
+    return absl::IsPermissionDenied(synced) ? absl::OkStatus() : synced;
   }
 
  private:
@@ -106,7 +109,7 @@ class Look {
   }
 
   // The ports of a new cluster were free, so its founders need not listen for
-  // an ensemble. An older coordd lacks the call, and founds without it.
+  // an ensemble.
   void OrderFounding() {
     coord::v1::InitRequest order;
     order.set_skip_listening(true);
