@@ -46,8 +46,9 @@ bool IsAtOrBelow(const std::string& path, absl::string_view top) {
 class ChangedPaths {
  public:
   struct Batch {
-    std::set<std::string> data;       // of which the data has changed
-    std::set<std::string> existence;  // which were created or deleted
+    // The last change of each znode's data, and its last creation or deletion.
+    std::map<std::string, client::Event> data;
+    std::map<std::string, client::Event> existence;
     bool has_gap = false;
   };
 
@@ -55,7 +56,7 @@ class ChangedPaths {
     const std::scoped_lock lock(mutex_);
     batch_.has_gap |= event.type == client::EventType::kGap;
     const bool is_data = event.type == client::EventType::kDataChanged;
-    (is_data ? batch_.data : batch_.existence).insert(event.path);
+    (is_data ? batch_.data : batch_.existence)[event.path] = event;
   }
   Batch Take() {
     const std::scoped_lock lock(mutex_);
@@ -84,18 +85,29 @@ class SubtreeCopy {
     return absl::OkStatus();
   }
 
-  // Returns the paths that `batch` has made outdated.
+  // Returns the paths that `batch` has made outdated. Many of its events are
+  // older than the answers that have come since.
   std::vector<std::string> Outdated(const ChangedPaths::Batch& batch) const {
     std::set<std::string> paths;
-    for (const std::string& path : batch.data) {
-      const auto found = nodes_.find(path);
-      if (found != nodes_.end() && !found->second.is_ephemeral)
+    for (const auto& [path, event] : batch.data) {
+      const Node* node = Find(path);
+      if (node != nullptr && !node->is_ephemeral &&
+          node->stat.mzxid < event.zxid)
         paths.insert(path);
     }
-    for (const std::string& path : batch.existence) {
-      paths.insert(path);
+    for (const auto& [path, event] : batch.existence) {
+      const Node* node = Find(path);
+      const bool is_current =
+          event.type == client::EventType::kDeleted
+              ? node == nullptr
+              : node != nullptr && node->stat.czxid >= event.zxid;
+      if (!is_current) paths.insert(path);
+      if (path == root_) continue;
       // The parent's sequence has changed with it.
-      if (path != root_) paths.emplace(tree::ParentPath(path));
+      const std::string parent(tree::ParentPath(path));
+      node = Find(parent);
+      if (node != nullptr && node->stat.pzxid < event.zxid)
+        paths.insert(parent);
     }
     std::erase_if(paths, [&](const std::string& path) { return Skips(path); });
     return {paths.begin(), paths.end()};
@@ -180,6 +192,11 @@ class SubtreeCopy {
     bool is_ephemeral = false;
   };
 
+  const Node* Find(const std::string& path) const {
+    const auto found = nodes_.find(path);
+    return found == nodes_.end() ? nullptr : &found->second;
+  }
+
   bool Skips(const std::string& path) const {
     return root_ == "/" && IsAtOrBelow(path, tree::kSystemPath);
   }
@@ -232,8 +249,8 @@ absl::StatusOr<Subtree> LiveSubtree(const Console& console,
   SubtreeCopy copy(pipeline, path);
   Progress progress(console, "reading " + path);
   RETURN_IF_ERROR(copy.ReadAll(progress));
-  // An event precedes every answer that is newer. So once a round has ended
-  // without events, the copy is the subtree at the time of the last answer.
+  // An event precedes every answer that is newer. So once no event is newer
+  // than the copy, it is the subtree at the time of the last answer.
   const absl::Time deadline = absl::Now() + timeout;
   while (true) {
     const ChangedPaths::Batch batch = changes->Take();
