@@ -34,6 +34,9 @@ expect 7 "" lock /l -- sh -c 'exit 7'
 expect 0 '\[a-z\] --json' lock /l -- echo '[a-z]' --json
 expect 0 "$(ensemble_id):" lock /l -- printenv QUORATE_FENCING_TOKEN
 expect 0 "takes --data as its own option*put -- before" lock /l echo --data 1
+expect 0 "warning: if the session expires" lock /l --kill-after 30s -- true
+expect 0 "warning: the session timeout is only" lock /l --session-timeout 20h -- true
+equal "" "$(quorate lock /l -- true 2>&1)" "the output of a default lock"
 expect 5 "cannot run ./none" lock /l -- ./none
 equal "" "$(quorate ls /l)" "znodes of finished commands"
 
