@@ -78,6 +78,8 @@ TEST(TlsSourceTest, NamesWhatIsWrongWithAFile) {
   EXPECT_THAT(WhyNot({a.cert, a.key, ""}), HasSubstr("found no --tls-ca"));
   std::filesystem::resize_file(a.cert, 200);
   EXPECT_THAT(WhyNot(a), HasSubstr("found a damaged one"));
+  std::ofstream(a.cert) << std::string("\x30\x82\x01\x00", 4);
+  EXPECT_THAT(WhyNot(a), HasSubstr("converts DER"));
 }
 
 TEST(TlsSourceTest, ReadsFilesAsWindowsSavesThem) {
