@@ -1,6 +1,6 @@
 #!/bin/bash
 # Commands that must be right when they succeed, whatever happens meanwhile.
-# Usage: true_answers_test.sh QUORATE COORDD PARTITION_LIBRARY
+# Usage: true_answers_test.sh QUORATE COORDD PARTITION_LIBRARY ADOPT_COPY
 
 # shellcheck source=tests/end_to_end/cluster.sh
 source "$(dirname -- "${BASH_SOURCE[0]}")/cluster.sh"
@@ -8,6 +8,7 @@ source "$(dirname -- "${BASH_SOURCE[0]}")/cluster.sh"
 # `cluster partition` needs the library beside coordd.
 cp -- "${QUORATE_COORDD}" "$3" "${SCRATCH}"
 QUORATE_COORDD="${SCRATCH}/coordd"
+adopt_copy=${PWD}/$4
 export QUORATE_DIR="${SCRATCH}/ensemble" HOME="${SCRATCH}"
 cluster_up "${QUORATE_DIR}" --members 1 --coordd-flag --limit=stabilisation_ms=1000 \
   --coordd-flag --limit=promotion_distance_ms=1000 \
@@ -70,16 +71,21 @@ equal 1 "$(quorate member list --json | grep --only-matching '"voter":true' | wc
 
 echo "health fails for a lone member and its clone"
 free_address
-original=${address}
-start_coordd original --listen "${original}" --founders "1=${original}"
-await 0 healthy health --endpoints "${original}"
-pause $!
-cp --recursive original clone
-free_address
-start_coordd clone --listen "${address}"
+start_coordd original --listen "${address}" --founders "1=${address}"
 await 0 healthy health --endpoints "${address}"
-kill -CONT "${started_pids[-2]}"
-await 4 "is a clone" health --endpoints "${original},${address}"
+kill $!
+reap $!
+cp --recursive original clone
+"${adopt_copy}" clone
+# Both have moved, so that neither can find the other.
+both=""
+for name in original clone; do
+  free_address
+  start_coordd "${name}" --listen "${address}"
+  await 0 "" put /owner "${name}" --endpoints "${address}"
+  both+=${both:+,}${address}
+done
+await 4 "is a clone" health --endpoints "${both}"
 
 echo "du shows no outdated data of a member that is cut off"
 export QUORATE_DIR="${SCRATCH}/three"
