@@ -28,9 +28,10 @@ expect 0 "warning: you may not list /team/a," acl set /team auth::cdrwa \
   "${bob[@]}"
 expect 1 "NoAuth for /team/a*only a part" acl set -r /team auth::cdrwa \
   "${bob[@]}"
-expect 0 "/team/a keeps its ACL*descendants changed: 2" acl set -r /team \
+expect 2 "/team/a is more private than /team,*--force" acl set -r /team \
   auth::cdrwa "${ann[@]}" "${bob[@]}"
 expect 1 NoAuth get /team/a "${bob[@]}"
+expect 2 "--force*--recursive" acl set /team auth::cdrwa --force "${bob[@]}"
 expect 0 "descendants changed: 3" acl set -r /team auth::cdrwa --force \
   "${ann[@]}" "${bob[@]}"
 expect 1 NoAuth get /team/a/b/secret

@@ -7,6 +7,7 @@
 #include <variant>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
@@ -79,12 +80,15 @@ absl::StatusOr<client::Acl> ReadersOfAcl(Context& context,
   return readers;
 }
 
+// A caller without the admin permission sees "USER:x" for every digest.
+bool IsMasked(const client::AclEntry& entry) {
+  return entry.scheme == "digest" && entry.id.ends_with(":x");
+}
+
 bool IsAmongReaders(const client::AclEntry& entry, const client::Acl& readers) {
-  // A caller without the admin permission sees "USER:x" for every digest.
-  const bool is_masked = entry.scheme == "digest" && entry.id.ends_with(":x");
   return std::ranges::any_of(readers, [&](const client::AclEntry& reader) {
     return reader.scheme == entry.scheme &&
-           (is_masked
+           (IsMasked(entry)
                 ? reader.id.starts_with(entry.id.substr(0, entry.id.size() - 1))
                 : reader.id == entry.id);
   });
@@ -109,7 +113,7 @@ absl::Status CheckReadersOf(const std::string& path, const client::Acl& acl,
   return absl::OkStatus();
 }
 
-// Whether `wider` lets somebody read whom `narrower` does not.
+// Whether `wider` lets somebody read whom `narrower` does not name.
 bool HasOtherReader(const client::Acl& wider, client::Acl narrower) {
   const auto may_not_read = [](const client::AclEntry& entry) {
     return (entry.permissions & client::kRead) == 0;
@@ -123,38 +127,14 @@ bool HasOtherReader(const client::Acl& wider, client::Acl narrower) {
   });
 }
 
-// Returns `level` without the znodes that are more private than `top`, and
-// would gain one of `readers`. Those are added to `kept`.
-absl::StatusOr<AclLevel> WithoutPrivate(const Pipeline& pipeline,
-                                        const AclLevel& level,
-                                        const client::Acl& top,
-                                        const client::Acl& readers,
-                                        AclLevel& kept) {
-  AclLevel others;
-  const auto take = [&](size_t i, absl::StatusOr<client::ReadResult> found) {
-    const auto* has =
-        found.ok() ? &std::get<client::AclAndStat>(*found).acl : nullptr;
-    const bool is_kept = has != nullptr && HasOtherReader(top, *has) &&
-                         HasOtherReader(readers, *has);
-    (is_kept ? kept : others).push_back(level[i]);
-    // The write meets these errors again.
-    return client::IsError(found.status(), "NoNode") ||
-                   client::IsError(found.status(), "NoAuth")
-               ? absl::OkStatus()
-               : found.status();
-  };
-  RETURN_IF_ERROR(pipeline.Read(
-      level.size(), [&](size_t i) { return client::GetAcl{level[i]}; }, take));
-  return others;
-}
+using AclCheck = absl::FunctionRef<absl::Status(const std::string& path,
+                                                const client::Acl& acl)>;
 
-}  // namespace
-
-absl::Status CheckNoOtherReaderBelow(Context& context, const std::string& path,
-                                     const client::Acl& acl) {
-  ASSIGN_OR_RETURN(const client::Acl readers, ReadersOfAcl(context, acl));
-  if (std::ranges::count(readers, "world", &client::AclEntry::scheme) > 0)
-    return absl::OkStatus();
+// Checks the ACL of each descendant that the caller can see. Returns the first
+// znode that it may not list, or an empty string.
+absl::StatusOr<std::string> CheckAclsBelow(Context& context,
+                                           const std::string& path,
+                                           AclCheck check) {
   ASSIGN_OR_RETURN(client::Session * session, context.Session());
   const Pipeline pipeline(*session, context.timeout());
   std::string first_hidden;
@@ -164,10 +144,8 @@ absl::Status CheckNoOtherReaderBelow(Context& context, const std::string& path,
                      ListAclLevel(pipeline, level, next));
     if (first_hidden.empty() && !hidden.empty()) first_hidden = hidden.front();
     const auto take = [&](size_t i, absl::StatusOr<client::ReadResult> found) {
-      if (found.ok()) {
-        return CheckReadersOf(next[i], std::get<client::AclAndStat>(*found).acl,
-                              readers);
-      }
+      if (found.ok())
+        return check(next[i], std::get<client::AclAndStat>(*found).acl);
       // The listing of the next level notices a NoAuth.
       return client::IsError(found.status(), "NoNode") ||
                      client::IsError(found.status(), "NoAuth")
@@ -178,6 +156,42 @@ absl::Status CheckNoOtherReaderBelow(Context& context, const std::string& path,
         next.size(), [&](size_t i) { return client::GetAcl{next[i]}; }, take));
     level = std::move(next);
   }
+  return first_hidden;
+}
+
+}  // namespace
+
+absl::Status CheckNoPrivateOpenedBelow(Context& context,
+                                       const std::string& path,
+                                       const client::Acl& acl) {
+  ASSIGN_OR_RETURN(const client::Acl readers, ReadersOfAcl(context, acl));
+  ASSIGN_OR_RETURN(client::Session * session, context.Session());
+  ASSIGN_OR_RETURN(const client::AclAndStat top, session->GetAcl(path));
+  const auto check = [&](const std::string& below, const client::Acl& has) {
+    // The caller cannot change an ACL that is masked.
+    if (std::ranges::any_of(has, IsMasked) || !HasOtherReader(top.acl, has) ||
+        !HasOtherReader(readers, has)) {
+      return absl::OkStatus();
+    }
+    return UsageError(
+        absl::StrCat("nothing was changed, because ", Printable(below),
+                     " is more private than ", Printable(path),
+                     ", and would get new readers; pass --force to allow that, "
+                     "or set the ACLs of the other znodes one by one"));
+  };
+  return CheckAclsBelow(context, path, check).status();
+}
+
+absl::Status CheckNoOtherReaderBelow(Context& context, const std::string& path,
+                                     const client::Acl& acl) {
+  ASSIGN_OR_RETURN(const client::Acl readers, ReadersOfAcl(context, acl));
+  if (std::ranges::count(readers, "world", &client::AclEntry::scheme) > 0)
+    return absl::OkStatus();
+  const auto check = [&](const std::string& below, const client::Acl& has) {
+    return CheckReadersOf(below, has, readers);
+  };
+  ASSIGN_OR_RETURN(const std::string first_hidden,
+                   CheckAclsBelow(context, path, check));
   if (!first_hidden.empty()) {
     context.console().Warn(absl::StrCat(
         "you may not list ", Printable(first_hidden),
@@ -189,12 +203,9 @@ absl::Status CheckNoOtherReaderBelow(Context& context, const std::string& path,
 
 absl::StatusOr<SubtreeAclResult> SetSubtreeAcl(Context& context,
                                                const std::string& path,
-                                               const client::Acl& acl,
-                                               bool force) {
+                                               const client::Acl& acl) {
   ASSIGN_OR_RETURN(client::Session * session, context.Session());
   const Pipeline pipeline(*session, context.timeout());
-  ASSIGN_OR_RETURN(const client::Acl readers, ReadersOfAcl(context, acl));
-  ASSIGN_OR_RETURN(const client::AclAndStat top, session->GetAcl(path));
   SubtreeAclResult result;
   absl::Status refusal;
   // Parents come first, so that a znode that is created meanwhile inherits the
@@ -204,13 +215,8 @@ absl::StatusOr<SubtreeAclResult> SetSubtreeAcl(Context& context,
     AclLevel next;
     ASSIGN_OR_RETURN(const AclLevel before,
                      ListAclLevel(pipeline, level, next));
-    AclLevel changed = level;
-    if (!force) {
-      ASSIGN_OR_RETURN(changed, WithoutPrivate(pipeline, level, top.acl,
-                                               readers, result.kept));
-    }
     const auto take = [&](size_t i, absl::StatusOr<client::WriteResult> set) {
-      if (changed[i] == path) {
+      if (level[i] == path) {
         if (set.ok()) result.top = *set;
         return set.status();
       }
@@ -223,10 +229,8 @@ absl::StatusOr<SubtreeAclResult> SetSubtreeAcl(Context& context,
       return absl::OkStatus();
     };
     RETURN_IF_ERROR(pipeline.Write(
-        changed.size(),
-        [&](size_t i) {
-          return client::SetAcl{.path = changed[i], .acl = acl};
-        },
+        level.size(),
+        [&](size_t i) { return client::SetAcl{.path = level[i], .acl = acl}; },
         take));
     ASSIGN_OR_RETURN(const AclLevel after, ListAclLevel(pipeline, level, next));
     for (const std::string& hidden : after) {

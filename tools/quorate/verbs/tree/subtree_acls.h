@@ -6,7 +6,6 @@
 
 #include <cstddef>
 #include <string>
-#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -20,20 +19,22 @@ namespace quorate::tools {
 absl::Status CheckNoOtherReaderBelow(Context& context, const std::string& path,
                                      const client::Acl& acl);
 
+// Returns Usage if `acl` would add a reader to a descendant that is more
+// private than `path`.
+absl::Status CheckNoPrivateOpenedBelow(Context& context,
+                                       const std::string& path,
+                                       const client::Acl& acl);
+
 struct SubtreeAclResult {
   client::WriteResult top;
   size_t descendants = 0;
-  std::vector<std::string> kept;
 };
 
 // Gives `acl` to `path` and all its descendants, but not atomically. It goes on
-// after a descendant's NoAuth, and returns that error at the end. Without
-// `force`, a descendant keeps its ACL if that is more private than the one of
-// `path` was, and `acl` would give it another reader.
+// after a descendant's NoAuth, and returns that error at the end.
 absl::StatusOr<SubtreeAclResult> SetSubtreeAcl(Context& context,
                                                const std::string& path,
-                                               const client::Acl& acl,
-                                               bool force);
+                                               const client::Acl& acl);
 
 }  // namespace quorate::tools
 
