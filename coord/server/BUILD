@@ -34,6 +34,7 @@ folder_library(
         "//coord/start",
         "//coord/start:plan",
         "//coord/storage",
+        "//coord/tree",
         "//coord/version",
         "//coord/zookeeper",
         "//coord/zookeeper/import",
