@@ -166,9 +166,12 @@ class BrokerLogChecker {
       const auto found = log_.find(place);
       if (found == log_.end()) {
         return Illegal(
-            absl::StrCat("a message was lost after a consumer had read it: \"",
-                         read.message, "\" was read at ", ToText(place),
-                         ", where later readers find nothing"),
+            absl::StrCat(
+                "a message ",
+                places_.contains(read.message) ? "has moved" : "was lost",
+                " after a consumer had read it: \"", read.message,
+                "\" was read at ", ToText(place),
+                ", where later readers find nothing"),
             IndexOf(read.message));
       }
       if (found->second != read.message) {
@@ -206,7 +209,7 @@ class BrokerLogChecker {
                               "was acknowledged at ", ToText(told),
                               ", but readers do not find it");
         }
-        if (found->second.front() != told) {
+        if (std::ranges::count(found->second, told) == 0) {
           return absl::StrCat("an acknowledged message has moved: ", name,
                               "was acknowledged at ", ToText(told),
                               ", but readers find it at ",

@@ -85,6 +85,13 @@ TEST_F(BrokerLogTest, RejectsAMessageThatWasReadAndIsGone) {
   EXPECT_THAT(Check().why, HasSubstr("lost after a consumer had read it"));
 }
 
+TEST_F(BrokerLogTest, SaysThatAReadMessageHasMovedIfTheLogStillHasIt) {
+  Send("a", MessageEnd::kOpen);
+  Store("a");
+  history_.seen = {{.topic = "t", .offset = 1, .message = "a"}};
+  EXPECT_THAT(Check().why, HasSubstr("has moved after a consumer had read it"));
+}
+
 TEST_F(BrokerLogTest, RejectsTwoMessagesAtOneOffset) {
   Acknowledge("a");
   Send("b", MessageEnd::kOpen);
@@ -97,6 +104,12 @@ TEST_F(BrokerLogTest, RejectsADuplicate) {
   Store("a");
   EXPECT_THAT(Check().operations, ElementsAre(0));
   EXPECT_THAT(Check().why, HasSubstr("in the log 2 times"));
+}
+
+TEST_F(BrokerLogTest, ReportsADuplicateIfTheSecondCopyWasAcknowledged) {
+  Store("a");
+  Acknowledge("a");
+  EXPECT_THAT(Check().why, HasSubstr("readers get a duplicate"));
 }
 
 TEST_F(BrokerLogTest, RejectsAMessageThatNobodyHasSent) {
