@@ -332,7 +332,8 @@ void Site::LetHeal(Node node) {
   const std::vector<std::string> seeds = MemberEndpoints();
   const absl::MutexLock lock(&mutex_);
   // An empty machine joins only through its --join, whose members may be gone.
-  if (node > options_.members) entries_.at(node).flags = JoinerFlags(seeds);
+  if (node > options_.members || entries_.at(node).has_moved)
+    entries_.at(node).flags = JoinerFlags(seeds);
   entries_.at(node).has_lost_disk = false;
   entries_.at(node).may_be_damaged = false;
 }
