@@ -27,11 +27,13 @@
 #include "broker/client/partitioner.h"
 #include "broker/client/producer.h"
 #include "broker/client/testing/fake_cluster.h"
+#include "broker/client/topic_partition.h"
 #include "broker/dlq/replay.h"
 #include "broker/dlq/spool.h"
 #include "broker/dlq/sqlite.h"
 #include "broker/error/broker_error.h"
 #include "broker/image/cluster_image.h"
+#include "broker/processor/position_check.h"
 #include "broker/processor/processor.h"
 #include "coord/client/error.h"
 #include "gtest/gtest.h"
@@ -395,6 +397,30 @@ TEST_F(RunTest, ALogThatHasLostProcessedRecordsStopsEveryRun) {
     EXPECT_TRUE(Is(status, ErrorKind::kOffsetOutOfRange)) << status;
   }
   EXPECT_EQ(processor_->stats().processed, 3);
+}
+
+TEST_F(RunTest, OneCheckFindsAReplacedRecordInAnyOfSeveralPartitions) {
+  constexpr uint64_t kTopicId = 1;
+  cluster_.AddTopic("t", 4);
+  const std::vector<TopicPartition> partitions = {
+      {"t", 0}, {"t", 1}, {"t", 2}, {"t", 3}};
+  const auto send = [producer = NewProducer(false)](int32_t partition) {
+    const Message message = {
+        .topic = "t", .partition = partition, .record = {.value = "v"}};
+    ASSERT_TRUE(producer->SendAndWait(message).ok());
+  };
+  for (const TopicPartition& partition : partitions) send(partition.partition);
+  ASSERT_TRUE(Run(4).ok());
+  PositionCheck check(processor_->sources(),
+                      {.bootstrap = cluster_.Addresses()});
+  EXPECT_EQ(check.Check(kTopicId, partitions), absl::OkStatus());
+  // Retention leaves nothing to compare, which must not end the check early.
+  cluster_.SetLogStart({"t", 0}, 1);
+  EXPECT_EQ(check.Check(kTopicId, partitions), absl::OkStatus());
+  cluster_.ShortenLog({"t", 3}, 0);
+  send(3);
+  const absl::Status status = check.Check(kTopicId, partitions);
+  EXPECT_TRUE(Is(status, ErrorKind::kOffsetOutOfRange)) << status;
 }
 
 TEST_F(RunTest, AMovedDatabaseHasWhatWasProcessed) {

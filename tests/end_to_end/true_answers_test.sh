@@ -29,6 +29,22 @@ for _ in {1..25}; do
 done
 kill "${worker}"
 
+echo "an export shows both or none of the changes of a multi"
+quorate create --parents /pair/a/b/c/d/e/f/g/deep old > /dev/null
+quorate create /pair/shallow old > /dev/null
+for value in old new; do
+  printf 'set %s %s\n' /pair/shallow "${value}" /pair/a/b/c/d/e/f/g/deep "${value}" > "${value}"
+done
+"${QUORATE}" < <(yes $'multi new\nmulti old') > changes &
+worker=$!
+started_pids+=("${worker}")
+within 60 test -s changes
+for _ in {1..25}; do
+  values=$(quorate export /pair --timeout 1m | json_field data | xargs)
+  [[ "${values}" == "old old" || "${values}" == "new new" ]] || fail "the export has ${values}"
+done
+kill "${worker}"
+
 echo "a watch without permission is refused"
 expect 0 "" create /private --auth digest:ann:secret --acl auth::cdrwa
 expect 1 NoAuth watch /private --for 1s
@@ -86,6 +102,10 @@ for name in original clone; do
   both+=${both:+,}${address}
 done
 await 4 "is a clone" health --endpoints "${both}"
+
+echo "no backup chooses between two ensembles, not even a stale one"
+await 4 SeveralEnsembles snapshot save either.snap --force --allow-stale \
+  --endpoints "${address},$(address_of 2)"
 
 echo "du shows no outdated data of a member that is cut off"
 export QUORATE_DIR="${SCRATCH}/three"
