@@ -28,7 +28,7 @@ expect 0 "warning: you may not list /team/a," acl set /team auth::cdrwa \
   "${bob[@]}"
 expect 1 "NoAuth for /team/a*only a part" acl set -r /team auth::cdrwa \
   "${bob[@]}"
-expect 2 "/team/a is more private than /team,*--force" acl set -r /team \
+expect 2 "/team/a has another ACL than /team, and digest:bob*--force" acl set -r /team \
   auth::cdrwa "${ann[@]}" "${bob[@]}"
 expect 1 NoAuth get /team/a "${bob[@]}"
 expect 2 "--force*--recursive" acl set /team auth::cdrwa --force "${bob[@]}"
@@ -37,6 +37,25 @@ expect 0 "descendants changed: 3" acl set -r /team auth::cdrwa --force \
 expect 1 NoAuth get /team/a/b/secret
 expect 2 "digest:bob could still read /team/a;" acl set /team auth::cdrwa \
   "${ann[@]}"
+
+echo "a recursive change opens no descendant that has an ACL of its own"
+quorate create /teams --acl auth::cdrwa "${ann[@]}" > /dev/null
+quorate create /teams/common "${ann[@]}" > /dev/null
+quorate create /teams/bob --acl auth::cdrwa "${ann[@]}" "${bob[@]}" > /dev/null
+for permission in c d r w a; do
+  expect 2 "/teams/bob has another ACL*world:anyone" acl set -r /teams \
+    "auth::cdrwa,world:anyone:${permission}" "${ann[@]}"
+done
+expect 0 "descendants changed: 2" acl set -r /teams auth::cdrwa "${ann[@]}"
+expect 0 "descendants changed: 2" acl set -r /teams auth::cdrwa,world:anyone:r \
+  "${ann[@]}"
+
+echo "nor does it open descendants that it could not check"
+quorate create /unlisted --acl world:anyone:cwa > /dev/null
+quorate create /unlisted/secret --acl auth::cdrwa "${ann[@]}" > /dev/null
+expect 2 "you may not list /unlisted;*--force" acl set -r /unlisted \
+  auth::cdrwa,world:anyone:r "${ann[@]}"
+expect 1 NoAuth get /unlisted/secret
 
 echo "a recursive change is complete although it shuts the caller out"
 quorate put /gift/a/b value > /dev/null

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <utility>
 #include <variant>
@@ -58,73 +59,50 @@ absl::StatusOr<AclLevel> ListAclLevel(const Pipeline& pipeline,
   return hidden;
 }
 
-// The entries of `acl` that may read, with `auth` replaced by the caller.
-absl::StatusOr<client::Acl> ReadersOfAcl(Context& context,
-                                         const client::Acl& acl) {
-  client::Acl readers;
+// Returns `acl` with `auth` replaced by the caller's logins.
+absl::StatusOr<client::Acl> WithLogins(Context& context,
+                                       const client::Acl& acl) {
+  client::Acl entries;
   for (const client::AclEntry& entry : acl) {
-    if ((entry.permissions & client::kRead) == 0) continue;
-    readers.push_back(entry);
-    if (entry.scheme != "auth") continue;
+    if (entry.scheme != "auth") {
+      entries.push_back(entry);
+      continue;
+    }
     for (const std::string& login : context.options().auth) {
-      readers.push_back(
-          {client::kRead, "digest",
+      entries.push_back(
+          {entry.permissions, "digest",
            DigestId(absl::StripPrefix(login, "digest:")).value_or("")});
     }
     ASSIGN_OR_RETURN(const auto tls, TlsSource::Open(context.options().Tls()));
     if (tls == nullptr) continue;
     const auto credentials = tls->current();
     for (const std::string& id : credentials->principal().acl_ids)
-      readers.push_back({client::kRead, "x509", id});
+      entries.push_back({entry.permissions, "x509", id});
   }
-  return readers;
+  return entries;
 }
 
-// A caller without the admin permission sees "USER:x" for every digest.
-bool IsMasked(const client::AclEntry& entry) {
-  return entry.scheme == "digest" && entry.id.ends_with(":x");
-}
-
-bool IsAmongReaders(const client::AclEntry& entry, const client::Acl& readers) {
-  return std::ranges::any_of(readers, [&](const client::AclEntry& reader) {
-    return reader.scheme == entry.scheme &&
-           (IsMasked(entry)
-                ? reader.id.starts_with(entry.id.substr(0, entry.id.size() - 1))
-                : reader.id == entry.id);
-  });
-}
-
-absl::Status CheckReadersOf(const std::string& path, const client::Acl& acl,
-                            const client::Acl& readers) {
+// Returns what `acl` allows those whom `user` names.
+uint32_t PermissionsOf(const client::AclEntry& user, const client::Acl& acl) {
+  // A caller without the admin permission sees "USER:x" for every digest.
+  const bool is_masked = user.scheme == "digest" && user.id.ends_with(":x");
+  uint32_t permissions = 0;
   for (const client::AclEntry& entry : acl) {
-    if ((entry.permissions & client::kRead) == 0 ||
-        IsAmongReaders(entry, readers))
-      continue;
-    const std::string id = entry.scheme == "digest"
-                               ? entry.id.substr(0, entry.id.find(':'))
-                               : entry.id;
-    return UsageError(absl::StrCat(
-        "nothing was changed, because ",
-        Printable(absl::StrCat(entry.scheme, ":", id)), " could still read ",
-        Printable(path),
-        "; pass --recursive to set the ACL of all descendants too, or --only "
-        "to leave them as they are"));
+    const bool has_same_id =
+        is_masked ? entry.id.starts_with(user.id.substr(0, user.id.size() - 1))
+                  : entry.id == user.id;
+    if (entry.scheme == "world" || (entry.scheme == user.scheme && has_same_id))
+      permissions |= entry.permissions;
   }
-  return absl::OkStatus();
+  return permissions;
 }
 
-// Whether `wider` lets somebody read whom `narrower` does not name.
-bool HasOtherReader(const client::Acl& wider, client::Acl narrower) {
-  const auto may_not_read = [](const client::AclEntry& entry) {
-    return (entry.permissions & client::kRead) == 0;
-  };
-  std::erase_if(narrower, may_not_read);
-  if (std::ranges::count(narrower, "world", &client::AclEntry::scheme) > 0)
-    return false;
-  return std::ranges::any_of(wider, [&](const client::AclEntry& entry) {
-    return !may_not_read(entry) && entry.scheme != "auth" &&
-           !IsAmongReaders(entry, narrower);
-  });
+// Leaves out a digest's hash.
+std::string NameOfUser(const client::AclEntry& user) {
+  return Printable(absl::StrCat(user.scheme, ":",
+                                user.scheme == "digest"
+                                    ? user.id.substr(0, user.id.find(':'))
+                                    : user.id));
 }
 
 using AclCheck = absl::FunctionRef<absl::Status(const std::string& path,
@@ -164,31 +142,47 @@ absl::StatusOr<std::string> CheckAclsBelow(Context& context,
 absl::Status CheckNoPrivateOpenedBelow(Context& context,
                                        const std::string& path,
                                        const client::Acl& acl) {
-  ASSIGN_OR_RETURN(const client::Acl readers, ReadersOfAcl(context, acl));
+  ASSIGN_OR_RETURN(const client::Acl wanted, WithLogins(context, acl));
   ASSIGN_OR_RETURN(client::Session * session, context.Session());
   ASSIGN_OR_RETURN(const client::AclAndStat top, session->GetAcl(path));
   const auto check = [&](const std::string& below, const client::Acl& has) {
-    // The caller cannot change an ACL that is masked.
-    if (std::ranges::any_of(has, IsMasked) || !HasOtherReader(top.acl, has) ||
-        !HasOtherReader(readers, has)) {
-      return absl::OkStatus();
+    if (std::ranges::is_permutation(has, top.acl)) return absl::OkStatus();
+    for (const client::AclEntry& user : wanted) {
+      if ((user.permissions & ~PermissionsOf(user, has)) == 0) continue;
+      return UsageError(absl::StrCat(
+          "nothing was changed, because ", Printable(below),
+          " has another ACL than ", Printable(path), ", and ", NameOfUser(user),
+          " could gain permissions there; pass --force to allow that, or to "
+          "finish an interrupted run"));
     }
-    return UsageError(
-        absl::StrCat("nothing was changed, because ", Printable(below),
-                     " is more private than ", Printable(path),
-                     ", and would get new readers; pass --force to allow that, "
-                     "or set the ACLs of the other znodes one by one"));
+    return absl::OkStatus();
   };
-  return CheckAclsBelow(context, path, check).status();
+  ASSIGN_OR_RETURN(const std::string first_hidden,
+                   CheckAclsBelow(context, path, check));
+  // If the change lets the caller list a descendant, `check` has refused it.
+  if (first_hidden != path) return absl::OkStatus();
+  return UsageError(absl::StrCat(
+      "nothing was changed, because you may not list ", Printable(path),
+      "; pass --force to replace the ACLs below it without a check"));
 }
 
 absl::Status CheckNoOtherReaderBelow(Context& context, const std::string& path,
                                      const client::Acl& acl) {
-  ASSIGN_OR_RETURN(const client::Acl readers, ReadersOfAcl(context, acl));
-  if (std::ranges::count(readers, "world", &client::AclEntry::scheme) > 0)
-    return absl::OkStatus();
+  ASSIGN_OR_RETURN(const client::Acl wanted, WithLogins(context, acl));
+  const auto may_read = [&](const client::AclEntry& user) {
+    return (PermissionsOf(user, wanted) & client::kRead) != 0;
+  };
+  if (may_read({client::kRead, "world", "anyone"})) return absl::OkStatus();
   const auto check = [&](const std::string& below, const client::Acl& has) {
-    return CheckReadersOf(below, has, readers);
+    for (const client::AclEntry& user : has) {
+      if ((user.permissions & client::kRead) == 0 || may_read(user)) continue;
+      return UsageError(absl::StrCat(
+          "nothing was changed, because ", NameOfUser(user),
+          " could still read ", Printable(below),
+          "; pass --recursive to set the ACL of all descendants too, or --only "
+          "to leave them as they are"));
+    }
+    return absl::OkStatus();
   };
   ASSIGN_OR_RETURN(const std::string first_hidden,
                    CheckAclsBelow(context, path, check));

@@ -19,8 +19,8 @@ namespace quorate::tools {
 absl::Status CheckNoOtherReaderBelow(Context& context, const std::string& path,
                                      const client::Acl& acl);
 
-// Returns Usage if `acl` would add a reader to a descendant that is more
-// private than `path`.
+// Returns Usage if `acl` would give somebody a new permission on a descendant
+// whose ACL is not that of `path`, or if the caller may not list `path`.
 absl::Status CheckNoPrivateOpenedBelow(Context& context,
                                        const std::string& path,
                                        const client::Acl& acl);
