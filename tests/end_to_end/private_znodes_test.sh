@@ -38,6 +38,12 @@ expect 1 NoAuth get /team/a/b/secret
 expect 2 "digest:bob could still read /team/a;" acl set /team auth::cdrwa \
   "${ann[@]}"
 
+echo "a hidden digest is not taken for the user's new password"
+quorate create /renewed --acl auth::cdrwa "${ann[@]}" > /dev/null
+quorate create /renewed/key --acl auth::r "${ann[@]}" > /dev/null
+expect 2 "digest:ann could still read /renewed/key;" acl set /renewed \
+  "digest:ann:$(printf 'A%.0s' {1..27})=:cdrwa" "${ann[@]}"
+
 echo "a recursive change opens no descendant that has an ACL of its own"
 quorate create /teams --acl auth::cdrwa "${ann[@]}" > /dev/null
 quorate create /teams/common "${ann[@]}" > /dev/null

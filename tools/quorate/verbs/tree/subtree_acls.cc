@@ -82,16 +82,13 @@ absl::StatusOr<client::Acl> WithLogins(Context& context,
   return entries;
 }
 
-// Returns what `acl` allows those whom `user` names.
+// Returns what `acl` allows those whom `user` names. A caller without the admin
+// permission sees "USER:x" for every digest, which matches no password.
 uint32_t PermissionsOf(const client::AclEntry& user, const client::Acl& acl) {
-  // A caller without the admin permission sees "USER:x" for every digest.
-  const bool is_masked = user.scheme == "digest" && user.id.ends_with(":x");
   uint32_t permissions = 0;
   for (const client::AclEntry& entry : acl) {
-    const bool has_same_id =
-        is_masked ? entry.id.starts_with(user.id.substr(0, user.id.size() - 1))
-                  : entry.id == user.id;
-    if (entry.scheme == "world" || (entry.scheme == user.scheme && has_same_id))
+    if (entry.scheme == "world" ||
+        (entry.scheme == user.scheme && entry.id == user.id))
       permissions |= entry.permissions;
   }
   return permissions;
