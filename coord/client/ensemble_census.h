@@ -11,13 +11,14 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "absl/status/statusor.h"
 
 namespace quorate::client {
 
 struct AdminOptions;
 class Caller;
 
-// How long silent servers are waited for once another has answered.
+// How long a silent server is waited for.
 inline constexpr int64_t kCensusWaitMs = 1'000;
 
 // The addresses that have answered, by the 16 bytes of their ensemble's id.
@@ -51,15 +52,33 @@ class EnsembleCensus {
 // fail and members that have stopped are left out. Blocks.
 Ensembles AskForEnsembles(const AdminOptions& options);
 
-// With it, a silent endpoint delays a command by less than 100 ms.
+// Whether `endpoint` is one of `members`, literally or by the addresses of
+// their host names. It starts the look-ups, but does not wait for them.
+bool IsAmong(const std::string& endpoint, const std::set<std::string>& members);
+
+// With it, a silent member delays a command by less than 100 ms.
 inline constexpr int64_t kServingWaitMs = 85;
 
+struct ServingCensus {
+  Ensembles serving;
+  // These two are empty unless an ensemble serves.
+  std::set<std::string> skipped;  // its members that have not answered yet
+  std::set<std::string> silent;   // other endpoints that have not answered
+};
+
 // Asks all of `caller`'s endpoints at once, on the connections that its later
-// calls use, and returns the members that serve. It waits `first_wait_ms` for
-// the first member of any ensemble, and then `rest_wait_ms` for the others.
-// Later calls try the silent endpoints last. Blocks.
-Ensembles FindServingEnsembles(Caller& caller, int64_t first_wait_ms,
-                               int64_t rest_wait_ms = kServingWaitMs);
+// calls use, and waits `wait_ms` for each. An endpoint that a serving member
+// names as a member of its own ensemble gets only `member_wait_ms` after that
+// answer. Later calls try the silent endpoints last. Blocks.
+ServingCensus FindServingEnsembles(Caller& caller, int64_t wait_ms,
+                                   int64_t member_wait_ms = kServingWaitMs);
+
+// The same on connections of its own. It asks nothing if there is only one
+// endpoint. Without a pin, it fails like CheckAtMostOne().
+absl::StatusOr<ServingCensus> FindOnlyEnsemble(const AdminOptions& options);
+
+// Returns the `wait_ms` that leaves time for a call with this timeout.
+int64_t CensusWaitMs(int64_t timeout_ms);
 
 inline constexpr char kSeveralEnsembles[] = "SeveralEnsembles";
 
