@@ -251,8 +251,9 @@ TEST_F(AdmissionOfThreeTest, Rule14SaysWhatSeveralPromotionsWouldRisk) {
                   "writes would stop if the newcomers failed together"));
   EXPECT_THAT(RefusalOf(Promote(c, {7, 8}), facts).reason,
               testing::HasSubstr(
-                  "need 3 of 5 voters, and only 3 would not be new, so all "
-                  "writes would stop if the newcomers and 1 more failed"));
+                  "need 3 of 5 voters, and only 3 would not be new, so if the "
+                  "newcomers failed together, the number of other voters that "
+                  "may fail would drop from 1 to 0"));
 }
 
 TEST_F(AdmissionOfThreeTest, Rule14KeepsADistanceBetweenPromotions) {
