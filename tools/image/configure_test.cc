@@ -91,6 +91,16 @@ TEST_F(ConfigureTest, TheServerListsOfThreeImagesNameTheFounders) {
   }
 }
 
+TEST_F(ConfigureTest, TheOnlyVoterAwaitsInitIfItListsAnObserver) {
+  const std::string voter = "server.1=b:2888:3888;2181";
+  EXPECT_THAT(Start({{"ZOO_MY_ID", "1"}, {"ZOO_SERVERS", voter}}),
+              Not(HasSubstr("await-init")));
+  EXPECT_THAT(
+      Start({{"ZOO_MY_ID", "1"},
+             {"ZOO_SERVERS", voter + " server.2=c:2888:3888:observer;2181"}}),
+      HasSubstr("await-init = \"true\""));
+}
+
 TEST_F(ConfigureTest, AContainerThatIsToldToJoinHasNoFounders) {
   EXPECT_THAT(Start({{"ZOO_MY_ID", "1"}}), HasSubstr("founders"));
   const std::string config =
