@@ -58,4 +58,41 @@ std::string DescribeListDifference(const consensus::Manifest& manifest,
   return absl::StrJoin(steps, "; ");
 }
 
+FlagAddresses::FlagAddresses(const consensus::Options& flags)
+    : flags_(flags), others_(flags.seeds.begin(), flags.seeds.end()) {
+  if (flags.manifest) {
+    for (const consensus::Manifest::Founder& founder : flags.manifest->founders)
+      others_.insert(founder.address);
+  }
+  others_.erase(flags.address);
+  never_seen_ = others_;
+}
+
+bool FlagAddresses::IsFoundedFromList(
+    const consensus::Configuration& configuration) const {
+  return flags_.manifest &&
+         flags_.manifest->FoundersHash() == configuration.founders_hash();
+}
+
+void FlagAddresses::Remember(const consensus::Configuration& configuration) {
+  for (const consensus::Member& member : configuration.members())
+    never_seen_.erase(member.address);
+  if (!IsFoundedFromList(configuration)) return;
+  for (const consensus::Manifest::Founder& founder : flags_.manifest->founders)
+    never_seen_.erase(founder.address);
+}
+
+bool FlagAddresses::AreOutdated(const consensus::Configuration& current) const {
+  // An emptied founder recognises its ensemble when that calls it.
+  if (IsFoundedFromList(current) &&
+      std::ranges::count(flags_.manifest->founders, flags_.address,
+                         &consensus::Manifest::Founder::address) != 0) {
+    return false;
+  }
+  return !others_.empty() && never_seen_.empty() &&
+         std::ranges::none_of(others_, [&](const std::string& address) {
+           return current.FindAddress(address) != nullptr;
+         });
+}
+
 }  // namespace quorate::server

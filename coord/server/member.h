@@ -29,6 +29,7 @@
 #include "coord/runtime/logger.h"
 #include "coord/runtime/tls/gatekeeper.h"
 #include "coord/server/event_log.h"
+#include "coord/server/list_warning.h"
 #include "coord/server/monitor.h"
 #include "coord/server/quorum_watch.h"
 #include "coord/server/settings.h"
@@ -89,6 +90,7 @@ class Member : private rpc::DeliverySink {
   void WarnOfAddress(const consensus::CoreState& core);
   void WarnOfEditedList(const consensus::CoreState& core);
   void WarnOfLoneFounder(const consensus::CoreState& core);
+  void WarnOfOutdatedFlags(const consensus::CoreState& core);
   void AdviseNewcomer(const consensus::CoreState& core);
   void BlockZooKeeperOnce(const consensus::CoreState& core);
   absl::Status CheckTls(const consensus::CoreState& core);
@@ -125,6 +127,8 @@ class Member : private rpc::DeliverySink {
   std::optional<start::StopFacts> ended_;
   bool has_blocked_zookeeper_ = false;
   bool has_warned_of_lone_founder_ = false;
+  FlagAddresses flag_addresses_{settings_.replica.core};
+  bool has_outdated_flags_ = false;
   AdviceFacts advice_facts_;
   std::optional<AgreedFounding> founding_;
   bool is_newcomer_ =

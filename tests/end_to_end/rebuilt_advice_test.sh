@@ -45,7 +45,17 @@ for row in "1 --await-init=false" "0 --await-init" "0 --join=127.0.0.2:7400"; do
   stop 1
   equal "${row%% *}" "$(warnings_in m1.log)" "warnings with ${row#* }"
 done
-stop 2
+
+echo "a member warns once its --join names only former members"
+OUTDATED="name no other current member"
+start_founder
+start 3 --join 127.0.0.2:7400
+await 0 "" ls / --endpoints 127.0.0.3:7400
+expect 0 "done" member remove 2 --retry-for 60s
+await_text m3.log "${OUTDATED}"
+stop 1 3
+equal 1 "$(cat m[123].log | grep --count "${OUTDATED}")" "warnings of outdated flags"
+await_end "${pid[2]}"
 
 echo "the lone founder of a local cluster does not warn"
 unset QUORATE_ENDPOINTS
