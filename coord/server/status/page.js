@@ -31,7 +31,7 @@ async function get(url) {
   try {
     const response = await fetch(url, {signal: AbortSignal.timeout(3000)});
     const isJson = response.headers.get('Content-Type') === 'application/json';
-    return isJson ? await response.json() : {error: await response.text()};
+    return isJson ? await response.json() : {error: (await response.text()).trim()};
   } catch {
     return {error: 'the member does not answer'};
   }
@@ -145,6 +145,18 @@ function showMembers({status, membership, peers}) {
       el('td', {}, member.known ? `${member.fsync_ms}\xa0ms` : '–'));
   });
   show('members', el('table', {}, el('tr', {}, ...head.map((name) => el('th', {}, name))), ...rows));
+}
+
+// A member without an ensemble has nothing to show in most sections.
+function showSections({status, events}) {
+  const founders = status.founders ? status.founders.split(',') : [];
+  show('founders', el('ul', {}, ...founders.map((founder) =>
+    el('li', {}, `Member ${founder.replace('=', ' at ')}`))));
+  for (const section of document.querySelectorAll('main > section')) {
+    if (section.querySelector('#founders')) section.hidden = founders.length === 0;
+    else if (section.querySelector('#events')) section.hidden = Boolean(status.waits_for) && events.length === 0;
+    else section.hidden = Boolean(status.waits_for);
+  }
 }
 
 // The lines of /zookeeper/config end in ";HOST:PORT".
@@ -336,6 +348,7 @@ async function refresh() {
   show('self', document.createTextNode(`member ${status.member_id} at ${status.address} · ` +
     `${count(status.znodes, 'znode')} · ${count(status.sessions, 'session')}`));
   showVerdict(...verdictOf(answer));
+  showSections(answer);
   showMembers(answer);
   showNewcomers(membership);
   showPlots(answer.counters);
