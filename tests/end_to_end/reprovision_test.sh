@@ -25,7 +25,7 @@ id_at() { quorate status --json --endpoints "127.0.0.$1:7400" | json_field membe
 
 echo "founding by order"
 found --await-init
-await 0 "waiting for ?quorate init" status --endpoints "${first}"
+await 0 "waiting for an operator*quorate init" status --endpoints "${first}"
 expect 0 '"founded":true' init --json --endpoints "${first}"
 expect 0 "exists already" init --endpoints "${first}"
 quorate create /config precious --endpoints "${first}" > /dev/null

@@ -42,7 +42,7 @@ members=${second},${real}
 AWAIT_INIT=default start_coordd second --id 9 --listen "${second}" --founders "9=${second}"
 second_pid=$!
 await 0 founding status --endpoints "${second}"
-expect 3 "quorate init*--join" create /split --endpoints "${second}" --timeout 2s
+expect 3 "--join*quorate init" create /split --endpoints "${second}" --timeout 2s
 
 # Neither it, nor a dead or silent address, is taken for a second ensemble.
 for state in waiting frozen; do
@@ -65,6 +65,7 @@ both() {
 
 # A command that hears both does not choose.
 await 4 "$(both "${real}" "${second}")" get /split --endpoints "${members}"
+await 4 "$(both "${real}" "${second}")" cluster export --endpoints "${members}"
 await 4 "$(both "${real}" "${second}")" lock /job --show --endpoints "${members}"
 
 # --- Link 2: a broker becomes its controller -----------------------------------

@@ -22,6 +22,9 @@
 
 namespace quorate::consensus {
 
+// Tells an operator how to turn an empty founder into a newcomer.
+std::string HowToJoin(const std::string& members);
+
 // Made for one input. What it remembers is in the role Founding.
 class Founder {
  public:

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <map>
 #include <memory>
 #include <ostream>
 #include <string>
@@ -103,6 +104,7 @@ Json StatusJson(const std::string& endpoint, const StatusAnswer& answer) {
   json["plaintext_addresses"] = std::vector(
       status.plaintext_addresses().begin(), status.plaintext_addresses().end());
   if (!status.waits_for().empty()) json["waits_for"] = status.waits_for();
+  if (!status.founders().empty()) json["founders"] = status.founders();
   if (!status.impairment().empty()) json["impairment"] = status.impairment();
   if (!status.ensemble_conflict().empty())
     json["ensemble_conflict"] = status.ensemble_conflict();
@@ -201,6 +203,26 @@ void PrintAll(const Console& console, const std::vector<std::string>& endpoints,
   console.out << std::flush;
 }
 
+// A founder that has heard of no ensemble also suggests `quorate init`.
+void AdviseOnlyJoining(std::vector<StatusAnswer>& answers) {
+  std::map<std::string, const coord::v1::StatusResponse*> running;
+  for (const StatusAnswer& answer : answers) {
+    if (answer.ok() && !answer->ensemble_id().empty() && !answer->has_stopped())
+      running[answer->ensemble_id()] = &*answer;
+  }
+  for (StatusAnswer& answer : answers) {
+    if (running.empty() || !answer.ok() || !IsFounder(*answer) ||
+        !answer->heard_ensemble_id().empty()) {
+      continue;
+    }
+    std::vector<std::string> advice;
+    advice.reserve(running.size());
+    for (const auto& [id, member] : running)
+      advice.push_back(AdviseFounder(*answer, *member));
+    answer->set_waits_for(absl::StrJoin(advice, "; "));
+  }
+}
+
 absl::Status Run(Context& context) {
   std::unique_ptr<client::AdminClient> admin;
   std::vector<StatusAnswer> answers;
@@ -220,6 +242,7 @@ absl::Status Run(Context& context) {
       }
     }
   }
+  AdviseOnlyJoining(answers);
   PrintAll(context.console(), admin->endpoints(), answers);
   if (AnyAnswers(answers)) return CheckOneEnsemble(*admin, answers);
   return WithHint(

@@ -35,6 +35,18 @@ std::vector<std::string> AddressesToAsk(const client::AdminClient& admin,
 client::Ensembles EnsemblesOf(const std::vector<std::string>& endpoints,
                               const std::vector<StatusAnswer>& answers);
 
+inline bool IsFounder(const coord::v1::StatusResponse& status) {
+  return status.role() == "founding";
+}
+
+// Whether the ensemble of `member` has a member at the address of `other`.
+bool ListsAddressOf(const coord::v1::StatusResponse& member,
+                    const coord::v1::StatusResponse& other);
+
+// Returns what to do about an empty founder beside the ensemble of `member`.
+std::string AdviseFounder(const coord::v1::StatusResponse& founder,
+                          const coord::v1::StatusResponse& member);
+
 // Refuses, under rule 1, if the answers of AskEveryEndpoint() name more than
 // one ensemble. The error describes each, and prefers none.
 absl::Status CheckOneEnsemble(client::AdminClient& admin,
