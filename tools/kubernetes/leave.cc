@@ -11,6 +11,7 @@
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/common/failure.h"
 #include "tools/kubernetes/departure.h"
+#include "tools/provision/fit_quorum.h"
 #include "tools/provision/machine.h"
 
 namespace quorate::tools::kubernetes {
@@ -39,8 +40,9 @@ absl::Status CheckMayStop(Departure& departure,
     return absl::OkStatus();
   }
   ASSIGN_OR_RETURN(const auto answer, ensemble.CanStop(own.member_id()));
-  if (answer.safe()) return absl::OkStatus();
-  return TimeoutError(answer.refusal().message());
+  if (!answer.safe()) return TimeoutError(answer.refusal().message());
+  return CheckCertificatesAllowStop(members, own.member_id(),
+                                    ensemble.AskAll(FitVoters(members)));
 }
 
 }  // namespace

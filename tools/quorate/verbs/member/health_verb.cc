@@ -23,7 +23,7 @@ namespace {
 // For a monitor, or where clients must log in on the ZooKeeper port. A leader
 // without a quorum steps down within an election timeout.
 absl::Status RunWithoutZnodes(Context& context, absl::Time started) {
-  RETURN_IF_ERROR(CheckLeaderReportsRoom(context));
+  RETURN_IF_ERROR(CheckLeaderReportsWrites(context));
   const int64_t took_ms = absl::ToInt64Milliseconds(absl::Now() - started);
   RETURN_IF_ERROR(CheckMembership(context));
   context.console().Print(

@@ -15,6 +15,7 @@
 #include "tools/common/cancellation.h"
 #include "tools/common/failure.h"
 #include "tools/common/text.h"
+#include "tools/provision/fit_quorum.h"
 
 namespace quorate::tools {
 namespace {
@@ -67,14 +68,20 @@ absl::Status CheckReportedRoom(const coord::v1::MembersResponse& all,
 
 }  // namespace
 
-absl::Status CheckLeaderReportsRoom(Context& context) {
+absl::Status CheckLeaderReportsWrites(Context& context) {
   ASSIGN_OR_RETURN(client::AdminClient * admin, context.Admin());
   const absl::Time deadline = absl::Now() + context.timeout();
   while (true) {
     ASSIGN_OR_RETURN(const coord::v1::MembersResponse all, admin->Members());
-    if (all.from_leader()) return CheckReportedRoom(all, context.console());
-    if (absl::Now() >= deadline)
-      return TimeoutError("no leader answers; see quorate status");
+    absl::Status verdict =
+        TimeoutError("no leader answers; see quorate status");
+    if (all.from_leader()) {
+      // A voter may lag for a moment, but a full disk needs an operator.
+      verdict = CheckFitQuorum(all);
+      if (verdict.ok() || all.disk_full())
+        return CheckReportedRoom(all, context.console());
+    }
+    if (absl::Now() >= deadline) return verdict;
     RETURN_IF_ERROR(SleepUnlessCancelled(absl::Milliseconds(100)));
   }
 }

@@ -14,8 +14,8 @@ namespace quorate::tools {
 absl::Status CheckWritesAreStored(Context& context);
 
 // The part of that which needs no write, for a caller that may not use znodes.
-// It waits for a leader's report, and returns Timeout without one.
-absl::Status CheckLeaderReportsRoom(Context& context);
+// It waits until a leader reports a quorum of fit voters, or returns Timeout.
+absl::Status CheckLeaderReportsWrites(Context& context);
 
 }  // namespace quorate::tools
 
