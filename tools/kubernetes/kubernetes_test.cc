@@ -22,6 +22,7 @@
 #include "tools/cluster/restore_file.h"
 #include "tools/kubernetes/agent.h"
 #include "tools/kubernetes/api.h"
+#include "tools/kubernetes/client_gate.h"
 #include "tools/kubernetes/convergence.h"
 #include "tools/kubernetes/departure.h"
 #include "tools/kubernetes/pod.h"
@@ -264,6 +265,45 @@ TEST_F(ReleaseTest, TheAgentLogsWhyItsCertificateIsRefused) {
   Release release(api_, PodAt(0));
   EXPECT_TRUE(RunAgent(console_, release, admin, /*port=*/0).ok());
   EXPECT_THAT(output_.str(), HasSubstr("the certificate has expired"));
+}
+
+class ClientGateTest : public ReleaseTest {
+ protected:
+  // Whether a pod that has just started opens to clients.
+  bool Opens(const std::string& role, uint64_t leader_id, int voters) {
+    coord::v1::StatusResponse status;
+    status.set_role(role);
+    status.set_leader_id(leader_id);
+    MockAdmin admin;
+    EXPECT_CALL(admin, Members).WillRepeatedly([voters] {
+      return MembersOf(voters, /*learners=*/0, /*leader=*/1);
+    });
+    Release release(api_, PodAt(0));
+    ClientGate gate(release, Directory(0));
+    gate.Update(status, admin);
+    return gate.is_open();
+  }
+};
+
+TEST_F(ClientGateTest, StaysClosedUntilASecondMemberVotes) {
+  ASSERT_EQ(Prepare(0), "");
+  for (const absl::Status& api :
+       {absl::OkStatus(), absl::UnavailableError("down")}) {
+    api_.failure = api;
+    EXPECT_FALSE(Opens("follower", /*leader_id=*/0, /*voters=*/1));
+    EXPECT_FALSE(Opens("leader", /*leader_id=*/1, /*voters=*/1));
+  }
+  EXPECT_TRUE(Opens("follower", /*leader_id=*/2, /*voters=*/2));
+  EXPECT_TRUE(Opens("leader", /*leader_id=*/1, /*voters=*/2));
+  // The release may be scaled in to one replica later.
+  EXPECT_TRUE(Opens("leader", /*leader_id=*/1, /*voters=*/1));
+}
+
+TEST_F(ClientGateTest, AReleaseOfOneOpensWhileTheApiServerIsAway) {
+  api_.objects["statefulsets/my-zk"]["spec"]["replicas"] = 1U;
+  ASSERT_EQ(Prepare(0), "");
+  api_.failure = absl::UnavailableError("down");
+  EXPECT_TRUE(Opens("leader", /*leader_id=*/1, /*voters=*/1));
 }
 
 TEST_F(ReleaseTest, FoundsNothingWhileAnotherVolumeMayHoldAnEnsemble) {

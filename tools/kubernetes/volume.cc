@@ -26,6 +26,7 @@
 #include "tools/common/atomic_file.h"
 #include "tools/common/failure.h"
 #include "tools/common/text.h"
+#include "tools/kubernetes/client_gate.h"
 
 namespace quorate::tools::kubernetes {
 namespace {
@@ -156,6 +157,7 @@ absl::Status Volume::Found() {
       return release_.WriteRecord({FormatId(answer->ensemble_id())});
   }
   RETURN_IF_ERROR(Hold());
+  if (!answers.empty()) RETURN_IF_ERROR(ClientGate::Close(options_.directory));
   const std::string fresh = options_.directory + ".new";
   RETURN_IF_ERROR(RemoveAll(fresh));
   ASSIGN_OR_RETURN(const EnsembleId id, MakeFirstMember(fresh));

@@ -24,6 +24,8 @@
 
 namespace quorate::tools::kubernetes {
 
+inline constexpr char kDataDirectory[] = "/data/coordd";
+
 class Volume {
  public:
   struct Options {

@@ -147,7 +147,7 @@ void AddContainerVerbs(CommandLine& line, Context& context) {
       });
 
   auto volume = std::make_shared<kubernetes::Volume::Options>();
-  volume->directory = "/data/coordd";
+  volume->directory = kubernetes::kDataDirectory;
   AddPodVerb(group, "prepare",
              "wait until the pod's member may start, and first create or "
              "rescue the ensemble if necessary",
