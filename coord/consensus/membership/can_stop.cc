@@ -164,4 +164,18 @@ std::optional<Refusal> CheckOthersCanElect(
       facts.configuration->limits().contact_ms};
 }
 
+std::optional<Refusal> CheckOthersAreConnected(
+    const AdmissionFacts& facts,
+    const std::set<std::pair<MemberId, MemberId>>& unconfirmed_links) {
+  std::optional<Refusal> refusal =
+      CheckOthersCanElect(facts, unconfirmed_links);
+  if (refusal.has_value()) {
+    refusal->reason =
+        "the other voters have not connected to each other yet, so they might "
+        "elect no leader. That takes a few seconds after a restart; if it "
+        "lasts, check the firewalls, names and certificates between them";
+  }
+  return refusal;
+}
+
 }  // namespace quorate::consensus

@@ -46,6 +46,11 @@ std::optional<Refusal> CheckOthersCanElect(
     const AdmissionFacts& facts,
     const std::set<std::pair<MemberId, MemberId>>& cut_links);
 
+// The same for links that are not known to work, as just after a restart.
+std::optional<Refusal> CheckOthersAreConnected(
+    const AdmissionFacts& facts,
+    const std::set<std::pair<MemberId, MemberId>>& unconfirmed_links);
+
 }  // namespace quorate::consensus
 
 #endif  // QUORATE_COORD_CONSENSUS_MEMBERSHIP_CAN_STOP_H_

@@ -188,13 +188,17 @@ void PeerTransport::FollowMembersLater() {
   context_->timer.After(kFollowMembersMs, [weak = weak_from_this()] {
     const auto self = weak.lock();
     if (self == nullptr) return;
-    const std::set<std::string> unreachable = self->FindUnreachable();
-    self->context_->inbox.Post([self, unreachable](replica::Replica& replica) {
-      replica.SetUnreachable(
-          MembersAt(unreachable, replica.core().configuration()));
-      self->context_->timer.Run([self, members = OtherMembers(replica.core())] {
-        self->FollowMembers(members);
-      });
+    const LinkSample links = self->SampleLinks();
+    self->context_->inbox.Post([self, links](replica::Replica& replica) {
+      const std::set<std::string> members = OtherMembers(replica.core());
+      std::set<std::string> unconnected = members;
+      for (const std::string& address : links.connected)
+        unconnected.erase(address);
+      const auto& configuration = replica.core().configuration();
+      replica.SetMissingLinks(MembersAt(unconnected, configuration),
+                              MembersAt(links.unreachable, configuration));
+      self->context_->timer.Run(
+          [self, members] { self->FollowMembers(members); });
     });
     self->CloseIdle();
     self->FollowMembersLater();
@@ -227,18 +231,20 @@ void PeerTransport::RememberOnly(const std::set<std::string>& members) {
   }
 }
 
-std::set<std::string> PeerTransport::FindUnreachable() {
-  std::set<std::string> unreachable;
+PeerTransport::LinkSample PeerTransport::SampleLinks() {
+  LinkSample sample;
   const int64_t now_ms = MonotonicMs();
   absl::MutexLock lock(&mutex_);
   for (auto& [address, connected_ms] : members_) {
     const auto link = links_.find({address, PeerMethod::kMessages});
-    if (link != links_.end() && link->second->IsConnected())
+    if (link != links_.end() && link->second->IsConnected()) {
       connected_ms = now_ms;
+      sample.connected.insert(address);
+    }
     if (now_ms - connected_ms >= kUnreachableAfterMs)
-      unreachable.insert(address);
+      sample.unreachable.insert(address);
   }
-  return unreachable;
+  return sample;
 }
 
 void PeerTransport::CloseIdle() {

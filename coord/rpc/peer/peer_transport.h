@@ -54,6 +54,12 @@ class PeerTransport : public PeerSink,
     auto operator<=>(const Key&) const = default;
   };
 
+  // Addresses of members.
+  struct LinkSample {
+    std::set<std::string> connected;
+    std::set<std::string> unreachable;  // without a connection for some seconds
+  };
+
   // nullptr: shut down, or too many addresses.
   std::shared_ptr<PeerLink> LinkTo(const Key& key) ABSL_LOCKS_EXCLUDED(mutex_);
   // Keeps a message, and adds what flushes it, if need be.
@@ -72,9 +78,8 @@ class PeerTransport : public PeerSink,
       ABSL_LOCKS_EXCLUDED(mutex_);
   void RememberOnly(const std::set<std::string>& members)
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
-  // The addresses of the members that have had no connection for some seconds.
   // Call it every second.
-  std::set<std::string> FindUnreachable() ABSL_LOCKS_EXCLUDED(mutex_);
+  LinkSample SampleLinks() ABSL_LOCKS_EXCLUDED(mutex_);
   void CloseIdle() ABSL_LOCKS_EXCLUDED(mutex_);
   void CountDropped() { context_->counts.peer_dropped.fetch_add(1); }
 
