@@ -89,6 +89,7 @@ void Broadcaster::SendHeartbeats() {
         .read_round = leader_.reads.round(),
         .sent_ms = state_.now_ms(),
         .missed_ms = std::max<int64_t>(state_.now_ms() - due_ms, 0),
+        .echoed_ms = peer.echo_ms,
         .standing = standing};
     state_.SendTo(id, peer.address, heartbeat);
     if (!peer.HasBacklog(state_.log(), state_.options().max_batch_bytes)) {

@@ -36,6 +36,7 @@ struct QueuedRequest {
   size_t bytes = 0;
   int64_t deadline_ms = 0;
   uint64_t read_token = 0;  // of a linearizable read; see ReadBatches
+  int64_t pinged_ms = 0;    // when a Ping was taken in, on the core's clock
   int64_t random_id = 0;    // of a write without a session
   // Known; waits for those before it alone. nullptr, as most often: not known.
   std::unique_ptr<Reply> answer;

@@ -88,6 +88,36 @@ TEST_P(HoldersTest, GiveUpFirstIfTheyAreCutOffWithTheirMember) {
   }
 }
 
+TEST_P(HoldersTest, KeepTheirLocksOverADistance) {
+  EnsembleOptions members = DefaultMembers(random_.Next());
+  members.network.min_delay = members.network.max_delay = 75 * kMillisecond;
+  Ensemble ensemble(members);
+  ASSERT_GE(Start(ensemble), 0);
+  Holders holders(ensemble, options_);
+  holders.Run(2 * session_);
+  EXPECT_EQ(holders.CountConnected(), kHolders);
+}
+
+TEST_P(HoldersTest, DoNotRelyOnHeartbeatsThatHaveWaitedInAQueue) {
+  Ensemble ensemble(DefaultMembers(random_.Next()));
+  const int leader = Start(ensemble);
+  ASSERT_GE(leader, 0);
+  const int follower = (leader + 1) % 3;
+  HolderOptions options = options_;
+  options.member = follower;
+  Holders holders(ensemble, options);
+  for (int wait_ms = 50; wait_ms <= 1'200; wait_ms += 50) {
+    ensemble.peers().Congest(leader, follower, wait_ms * kMillisecond);
+    holders.Run(200 * kMillisecond);
+  }
+  holders.Run(session_);
+  ASSERT_EQ(holders.CountLost(), 0) << "the link is only slow";
+  ensemble.Separate({follower});
+  holders.Run(2 * session_);
+  EXPECT_EQ(holders.CountLost(), kHolders);
+  EXPECT_EQ(holders.CountOverlaps(), 0);
+}
+
 INSTANTIATE_TEST_SUITE_P(Sessions, HoldersTest,
                          testing::Combine(testing::Values(10'000, 4'000),
                                           testing::Values(0, kCommandGraceMs)));

@@ -48,10 +48,13 @@ class PeerNetwork {
   void Cut(int from, int to) { Link(from, to).cut = true; }
   bool IsCut(int from, int to) { return Link(from, to).cut; }
   void HealCuts();
+  // Messages wait so long in a router, and a cut spares those that are there.
+  void Congest(int from, int to, Micros wait) { Link(from, to).wait = wait; }
 
  private:
   struct LinkState {
     bool cut = false;
+    Micros wait = 0;
     Micros last_due = 0;
   };
 

@@ -89,6 +89,7 @@ struct Progress {
   std::optional<int64_t> proven_since_ms;
   std::optional<int64_t> voter_since_ms;
   int64_t uptime_ms = 0;  // from its newest HeartbeatAck
+  int64_t echo_ms = 0;    // the same, from the one that arrived last
   int64_t fsync_ms = 0;
   bool disk_hung = false;
   uint64_t max_tree_bytes = 0;
