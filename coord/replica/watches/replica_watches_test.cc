@@ -242,6 +242,29 @@ TEST(Watches, AreNotToldToThoseWhoMayNotRead) {
   EXPECT_TRUE(EventsOf(harness, stranger).empty());
 }
 
+TEST(Watches, NeedPermissionOnlyIfTheyFireOnce) {
+  Harness harness(1);
+  const ConnectionId stranger = harness.Open(harness.Elect());
+  tree::CreateRequest create = CreateOf("/secret");
+  create.acl = {{tree::kAllPermissions, {"digest", "me:hash"}}};
+  harness.Write(stranger, 1, create);
+  const auto is_refused = [&](int64_t request) {
+    harness.Settle();
+    const absl::Status status = harness.ReplyTo(stranger, request).status;
+    EXPECT_TRUE(status.ok() ||
+                tree::ErrorCodeOf(status) == tree::ErrorCode::kNoAuth);
+    return !status.ok();
+  };
+  const auto add = [&](WatchKind kind) {
+    return harness.Submit(stranger, AddWatch{"/secret", kind, {}});
+  };
+  EXPECT_FALSE(is_refused(add(WatchKind::kPersistent)));
+  EXPECT_FALSE(is_refused(add(WatchKind::kRecursive)));
+  EXPECT_TRUE(is_refused(add(WatchKind::kData)));
+  EXPECT_TRUE(is_refused(add(WatchKind::kChild)));
+  EXPECT_TRUE(is_refused(harness.Read(stranger, Exists{"/secret", true})));
+}
+
 TEST(Watches, AreRemoved) {
   Harness harness(1);
   const ConnectionId client = harness.Open(harness.Elect());

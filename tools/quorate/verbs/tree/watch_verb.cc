@@ -132,6 +132,9 @@ absl::Status PrintEvents(const Console& console, const WatchOptions& options,
 absl::Status Run(Context& context, const WatchOptions& options) {
   RETURN_IF_ERROR(CheckPath(options.path));
   ASSIGN_OR_RETURN(client::Session * session, context.Session());
+  // A member accepts this watch without permission, and withholds its events.
+  const absl::Status read = session->GetData(options.path).status();
+  if (KindOf(read) != "NoNode") RETURN_IF_ERROR(read);
   auto queue = std::make_shared<EventQueue>();
   const absl::StatusOr<uint64_t> watch = session->AddWatch(
       options.path,
