@@ -43,7 +43,10 @@ absl::Status PositionCheck::Check(
     offsets[partition] = last->offset;
   }
   if (offsets.empty()) return absl::OkStatus();
-  if (reader_ == nullptr) RETURN_IF_ERROR(CreateReader(offsets.size() > 1));
+  // A reader for one partition would need a round trip for each of many.
+  const bool for_many = offsets.size() > 1;
+  if (reader_ == nullptr || (for_many && !is_reader_for_many_))
+    RETURN_IF_ERROR(CreateReader(for_many));
   RETURN_IF_ERROR(reader_->Assign(offsets));
   absl::Status same = CompareAll(topic_id);
   same.Update(reader_->Assign({}));
@@ -62,6 +65,7 @@ absl::Status PositionCheck::CreateReader(bool for_many) {
     unchecked_.erase(reset.partition);
   };
   ASSIGN_OR_RETURN(reader_, Consumer::Create(std::move(options)));
+  is_reader_for_many_ = for_many;
   return absl::OkStatus();
 }
 

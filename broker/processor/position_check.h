@@ -40,6 +40,7 @@ class PositionCheck {
   const ClientOptions client_;
   std::map<TopicPartition, ProcessedRecord> unchecked_;
   std::unique_ptr<Consumer> reader_;  // created when it is first needed
+  bool is_reader_for_many_ = false;
 };
 
 }  // namespace quorate::broker

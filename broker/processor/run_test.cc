@@ -423,6 +423,29 @@ TEST_F(RunTest, OneCheckFindsAReplacedRecordInAnyOfSeveralPartitions) {
   EXPECT_TRUE(Is(status, ErrorKind::kOffsetOutOfRange)) << status;
 }
 
+TEST_F(RunTest, ThePartitionsOfAPollAreCheckedTogether) {
+  constexpr int kPartitions = 60;
+  cluster_.AddTopic("t", kPartitions);
+  const auto send_to_all = [producer = NewProducer(false)] {
+    for (int32_t partition = 0; partition < kPartitions; ++partition) {
+      const Message message = {
+          .topic = "t", .partition = partition, .record = {.value = "v"}};
+      ASSERT_TRUE(producer->SendAndWait(message).ok());
+    }
+  };
+  send_to_all();
+  ASSERT_TRUE(Run(kPartitions).ok());
+  send_to_all();
+  const int before = cluster_.Calls(Method::kFetch);
+  const int64_t start_ms = MonotonicMs();
+  ASSERT_TRUE(Run(int64_t{2} * kPartitions).ok());
+  EXPECT_EQ(processor_->stats().processed, 2 * kPartitions);
+  // Meanwhile, the consumer fetches from both brokers every 50 ms.
+  const int64_t idle_fetches = 2 * (MonotonicMs() - start_ms) / 50;
+  EXPECT_LT(cluster_.Calls(Method::kFetch) - before - idle_fetches,
+            kPartitions);
+}
+
 TEST_F(RunTest, AMovedDatabaseHasWhatWasProcessed) {
   cluster_.AddTopic("t", 1);
   ASSERT_TRUE(NewProducer(false)
