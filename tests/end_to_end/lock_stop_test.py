@@ -12,6 +12,7 @@ import os
 import pty
 import shlex
 import signal
+import struct
 import subprocess
 import sys
 import tempfile
@@ -181,6 +182,36 @@ class StopTest(unittest.TestCase):
                 self.assertGreaterEqual(seconds, periods * job.kill_after)
                 self.assertEqual(survivors, [])
                 self.assertEqual(exit_code == 1, cause == "lost lock")
+
+    def test_a_wall_clock_that_goes_back_does_not_delay_sigkill(self):
+        folder = Path(tempfile.mkdtemp())
+        # The layout is that of tests/faults/preload/control_block.h.
+        control = folder / "control"
+        control.write_bytes(b"FAULTY01".ljust(4096, b"\0"))
+        version_at, second_offset_at = 56, 88
+        script = "trap ': > warned' TERM; : > ready; while :; do sleep 0.1; done"
+        lock = subprocess.Popen(
+            [QUORATE, "lock", "/clock", "--session-timeout", "5m", "--timeout",
+             "1m", "--kill-after", "2s", "--", "sh", "-c", script],
+            cwd=folder, env={
+                **os.environ, "LD_PRELOAD": os.environ["LIBFAULTY"],
+                "ASAN_OPTIONS": "verify_asan_link_order=0",
+                "QUORATE_FAULTY_CONTROL": str(control)})
+        self.addCleanup(lock.kill)
+
+        def await_file(name):
+            deadline = time.monotonic() + 60
+            while not (folder / name).exists():
+                self.assertLess(time.monotonic(), deadline, f"no file {name}")
+                time.sleep(0.02)
+
+        await_file("ready")
+        lock.terminate()
+        await_file("warned")
+        with control.open("r+b", buffering=0) as file:
+            for place, value in (second_offset_at, -3600 * 10**9), (version_at, 1):
+                os.pwrite(file.fileno(), struct.pack("q", value), place)
+        self.assertEqual(lock.wait(timeout=30), 128 + signal.SIGKILL)
 
 
 if __name__ == "__main__":
