@@ -1,18 +1,15 @@
 // watch
 
 #include <algorithm>
-#include <cstddef>
 #include <cstdint>
-#include <deque>
 #include <memory>
 #include <optional>
 #include <string>
-#include <utility>
 
+#include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
-#include "absl/synchronization/mutex.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "coord/base/status_macros.h"
@@ -26,6 +23,8 @@
 #include "tools/common/pipe_reader.h"
 #include "tools/common/text.h"
 #include "tools/quorate/context.h"
+#include "tools/quorate/verbs/tree/event_queue.h"
+#include "tools/quorate/verbs/tree/value_watch.h"
 #include "tools/quorate/verbs/verbs.h"
 
 namespace quorate::tools {
@@ -34,6 +33,7 @@ namespace {
 struct WatchOptions {
   std::string path;
   bool recursive = false;
+  bool values = false;
   std::optional<int64_t> count;
   std::optional<absl::Duration> duration;
 };
@@ -54,40 +54,6 @@ const char* NameOf(client::EventType type) {
   return "unknown";
 }
 
-// Events on their way from the session's thread to ours. The handler may
-// outlive the verb, so both own it. If nobody takes what we print, events are
-// dropped, and a gap says so.
-class EventQueue {
- public:
-  void Push(const client::Event& event) {
-    const absl::MutexLock lock(&mutex_);
-    if (events_.size() < kMaxEvents) {
-      events_.push_back(event);
-    } else {
-      events_.back().type = client::EventType::kGap;
-    }
-  }
-
-  // The next event; nothing: none came within `timeout`.
-  std::optional<client::Event> Pop(absl::Duration timeout) {
-    const absl::MutexLock lock(&mutex_);
-    mutex_.AwaitWithTimeout(
-        absl::Condition(
-            +[](EventQueue* queue) { return !queue->events_.empty(); }, this),
-        timeout);
-    if (events_.empty()) return std::nullopt;
-    client::Event event = std::move(events_.front());
-    events_.pop_front();
-    return event;
-  }
-
- private:
-  static constexpr size_t kMaxEvents = 100'000;
-
-  absl::Mutex mutex_;
-  std::deque<client::Event> events_;
-};
-
 void Print(const Console& console, const client::Event& event) {
   console.Print({{"event", NameOf(event.type)},
                  {"path", event.path},
@@ -96,12 +62,12 @@ void Print(const Console& console, const client::Event& event) {
                              "  ", FormatZxid(event.zxid)));
 }
 
-// Prints events until there were enough, time is up, Ctrl-C, nobody reads them,
-// or the session is over.
-absl::Status PrintEvents(const Console& console, const WatchOptions& options,
-                         const client::Session& session, EventQueue& queue) {
-  const Interrupt interrupt;
-  console.Remark(absl::StrCat("watching ", Printable(options.path)));
+// Calls `print_next` until it has printed enough, time is up, Ctrl-C, nobody
+// reads the output, or it fails.
+absl::Status PrintEvents(
+    const Console& console, const WatchOptions& options,
+    const Interrupt& interrupt,
+    absl::FunctionRef<absl::StatusOr<bool>(absl::Duration)> print_next) {
   const absl::Time deadline = options.duration ? absl::Now() + *options.duration
                                                : absl::InfiniteFuture();
   int64_t printed = 0;
@@ -117,21 +83,42 @@ absl::Status PrintEvents(const Console& console, const WatchOptions& options,
           absl::StrCat("a signal came before ",
                        options.count ? "--count" : "--for", " was reached"));
     }
-    const std::optional<client::Event> event =
-        queue.Pop(std::min(left, absl::Milliseconds(100)));
-    if (event) {
-      Print(console, *event);
-      ++printed;
-    } else if (session.state() == client::SessionState::kExpired) {
-      return absl::AbortedError("the session has expired; run watch again");
-    }
+    ASSIGN_OR_RETURN(const bool has_printed,
+                     print_next(std::min(left, absl::Milliseconds(100))));
+    if (has_printed) ++printed;
   }
   return absl::OkStatus();
+}
+
+absl::Status FollowEvents(const Console& console, const WatchOptions& options,
+                          const client::Session& session, EventQueue& queue) {
+  const Interrupt interrupt;
+  console.Remark(absl::StrCat("watching ", Printable(options.path)));
+  if (console.json)
+    console.err << Dump({{"watching", options.path}}) << std::endl;
+  const auto print_next = [&](absl::Duration timeout) -> absl::StatusOr<bool> {
+    const std::optional<client::Event> event = queue.Pop(timeout);
+    if (event) {
+      Print(console, *event);
+    } else if (session.state() == client::SessionState::kExpired) {
+      return WithHint(KindError(absl::StatusCode::kAborted, "SessionExpired",
+                                "the session has expired; run watch again"),
+                      "quorate watch --values goes on by itself");
+    }
+    return event.has_value();
+  };
+  return PrintEvents(console, options, interrupt, print_next);
 }
 
 absl::Status Run(Context& context, const WatchOptions& options) {
   RETURN_IF_ERROR(CheckPath(options.path));
   ASSIGN_OR_RETURN(client::Session * session, context.Session());
+  if (options.values) {
+    ValueWatch values(context, *session, options.path);
+    return PrintEvents(
+        context.console(), options, Interrupt(),
+        [&](absl::Duration timeout) { return values.PrintNext(timeout); });
+  }
   // A member accepts this watch without permission, and withholds its events.
   const absl::Status read = session->GetData(options.path).status();
   if (KindOf(read) != "NoNode") RETURN_IF_ERROR(read);
@@ -143,7 +130,7 @@ absl::Status Run(Context& context, const WatchOptions& options) {
       [queue](const client::Event& event) { queue->Push(event); });
   if (!watch.ok()) return watch.status();
   const absl::Status status =
-      PrintEvents(context.console(), options, *session, *queue);
+      FollowEvents(context.console(), options, *session, *queue);
   // In a shell the session lives on. If it is over, so is the watch.
   if (context.in_shell()) session->RemoveWatch(*watch).IgnoreError();
   return status;
@@ -160,10 +147,17 @@ void AddWatchVerb(CommandLine& line, Context& context) {
       .Positional("PATH", &options->path,
                   "the znode; it does not have to exist yet")
       .Flag("-r,--recursive", &options->recursive, "also watch all descendants")
-      .Option("--count", Number{&options->count, 1}, "N", "stop after N events")
+      .Flag("--values", &options->values,
+            "print the znode's present value instead, and then each new one. "
+            "It may skip a value, but never the newest, and goes on after an "
+            "outage or an expired session. With --json, the events are value, "
+            "missing and deleted")
+      .Excludes("--values", "--recursive")
+      .Option("--count", Number{&options->count, 1}, "N",
+              "stop after N events, or N values")
       .Option("--for", &options->duration, "TIME", "stop after this time")
       .Example("quorate watch --recursive /jobs")
-      .Example("quorate watch /config --count 1 && quorate get /config")
+      .Example("quorate watch --values /config")
       .Does([options, &context] { return Run(context, *options); });
 }
 
