@@ -79,6 +79,8 @@ struct ProcessorStats {
   int64_t failures = 0;  // of the handler
 };
 
+class JobHandler;
+struct JobOutcome;
 class TopicSources;
 
 class IdempotentProcessor {
@@ -106,6 +108,14 @@ class IdempotentProcessor {
   absl::Status Process(
       uint64_t topic_id, const std::vector<ConsumedRecord>& records,
       const std::function<bool()>& should_stop = [] { return false; });
+
+  // For Quorate's own use: makes one attempt with `jobs` in place of the
+  // handler; see job.h. Without a queue, the last failure is an error.
+  // `should_wait` is asked whenever a busy database delays a finished job.
+  absl::StatusOr<JobOutcome> ProcessJob(
+      uint64_t topic_id, const ConsumedRecord& record, JobHandler& jobs,
+      const std::function<void()>& keep_alive,
+      const std::function<bool()>& should_wait);
 
   // The next offset to be processed; nothing: none was yet.
   absl::StatusOr<std::optional<int64_t>> Position(
@@ -142,6 +152,13 @@ class IdempotentProcessor {
   absl::StatusOr<Attempt> Begin(uint64_t topic_id,
                                 const ConsumedRecord& record);
   absl::Status ProcessOne(uint64_t topic_id, const ConsumedRecord& record);
+  absl::Status MarkJob(uint64_t topic_id, const ConsumedRecord& record,
+                       const std::function<bool()>& should_wait);
+  // Stores the error, and makes a dead letter after the last attempt.
+  absl::Status Fail(uint64_t topic_id, const ConsumedRecord& record,
+                    int32_t attempt, const absl::Status& why);
+  void TakeBack(uint64_t topic_id, const ConsumedRecord& record,
+                int32_t attempt, const std::string& error);
   // Within a transaction.
   absl::Status HandleAndMark(uint64_t topic_id, const ConsumedRecord& record);
   absl::StatusOr<Verdict> Judge(uint64_t topic_id,

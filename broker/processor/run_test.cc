@@ -110,7 +110,7 @@ class RunTest : public testing::Test {
                                .max_backoff_ms = 50};
     options.consumer.topics = {"t"};
     options.consumer.session_timeout_ms = 1'000;
-    options.consumer.fetch.wait_ms = 50;
+    options.consumer.fetch.wait_ms = fetch_wait_ms_;
     options.consumer.max_records = max_records;
     options.consumer.on_assigned = [this](const auto&) { ++assignments_; };
     options.on_busy = [this] { ++busy_reports_; };
@@ -141,6 +141,7 @@ class RunTest : public testing::Test {
   std::string poison_;
   int assignments_ = 0;
   int busy_reports_ = 0;
+  int64_t fetch_wait_ms_ = 50;
   int patience_ = 5'000;  // how often a run asks whether it should stop
 };
 
@@ -426,6 +427,8 @@ TEST_F(RunTest, OneCheckFindsAReplacedRecordInAnyOfSeveralPartitions) {
 TEST_F(RunTest, ThePartitionsOfAPollAreCheckedTogether) {
   constexpr int kPartitions = 60;
   cluster_.AddTopic("t", kPartitions);
+  for (int32_t partition = 0; partition < kPartitions; ++partition)
+    cluster_.SetLeader({"t", partition}, 1);
   const auto send_to_all = [producer = NewProducer(false)] {
     for (int32_t partition = 0; partition < kPartitions; ++partition) {
       const Message message = {
@@ -437,13 +440,10 @@ TEST_F(RunTest, ThePartitionsOfAPollAreCheckedTogether) {
   ASSERT_TRUE(Run(kPartitions).ok());
   send_to_all();
   const int before = cluster_.Calls(Method::kFetch);
-  const int64_t start_ms = MonotonicMs();
+  fetch_wait_ms_ = 2'000;  // An idle consumer must not add to the count.
   ASSERT_TRUE(Run(int64_t{2} * kPartitions).ok());
   EXPECT_EQ(processor_->stats().processed, 2 * kPartitions);
-  // Meanwhile, the consumer fetches from both brokers every 50 ms.
-  const int64_t idle_fetches = 2 * (MonotonicMs() - start_ms) / 50;
-  EXPECT_LT(cluster_.Calls(Method::kFetch) - before - idle_fetches,
-            kPartitions);
+  EXPECT_LT(cluster_.Calls(Method::kFetch) - before, kPartitions);
 }
 
 TEST_F(RunTest, AMovedDatabaseHasWhatWasProcessed) {

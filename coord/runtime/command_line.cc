@@ -543,6 +543,12 @@ absl::StatusOr<Action> CommandLine::Parse(
                               PositionalsOf(verb).empty() ? "" : kValueAdvice);
   }
   if (!status.ok()) return status;
+  // In `-- $COMMAND`, an unset variable would select another behaviour.
+  if (ForeignCommandOf(verb) != nullptr && !HasForeignCommand(verb) &&
+      arguments.back() == "--") {
+    return absl::InvalidArgumentError(
+        absl::StrCat(FullName(verb), ": expected a command after --"));
+  }
   if (!wants_help) return root_->parsed_->action;
   // The caller of `lock /a df -h` would take success for the command's.
   if (HasForeignCommand(verb)) {

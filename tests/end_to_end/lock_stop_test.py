@@ -189,13 +189,12 @@ class StopTest(unittest.TestCase):
         control = folder / "control"
         control.write_bytes(b"FAULTY01".ljust(4096, b"\0"))
         version_at, second_offset_at = 56, 88
-        script = "trap ': > warned' TERM; : > ready; while :; do sleep 0.1; done"
+        script = "trap ': > warned' TERM; : > ready; while :; do sleep 1; done"
         lock = subprocess.Popen(
             [QUORATE, "lock", "/clock", "--session-timeout", "5m", "--timeout",
              "1m", "--kill-after", "2s", "--", "sh", "-c", script],
             cwd=folder, env={
                 **os.environ, "LD_PRELOAD": os.environ["LIBFAULTY"],
-                "ASAN_OPTIONS": "verify_asan_link_order=0",
                 "QUORATE_FAULTY_CONTROL": str(control)})
         self.addCleanup(lock.kill)
 
@@ -209,8 +208,9 @@ class StopTest(unittest.TestCase):
         lock.terminate()
         await_file("warned")
         with control.open("r+b", buffering=0) as file:
-            for place, value in (second_offset_at, -3600 * 10**9), (version_at, 1):
-                os.pwrite(file.fileno(), struct.pack("q", value), place)
+            hour_back = struct.pack("q", -3600 * 10**9)
+            os.pwrite(file.fileno(), hour_back, second_offset_at)
+            os.pwrite(file.fileno(), struct.pack("q", 1), version_at)
         self.assertEqual(lock.wait(timeout=30), 128 + signal.SIGKILL)
 
 

@@ -14,7 +14,6 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "absl/time/time.h"
-#include "broker/client/admin.h"
 #include "broker/client/client_options.h"
 #include "broker/client/delivery.h"
 #include "broker/client/producer.h"
@@ -36,6 +35,7 @@
 #include "tools/quorate/verbs/broker/failed_lines.h"
 #include "tools/quorate/verbs/broker/line_format.h"
 #include "tools/quorate/verbs/broker/line_source.h"
+#include "tools/quorate/verbs/broker/queue_topic.h"
 #include "tools/quorate/verbs/broker/signal_timer.h"
 #include "tools/quorate/verbs/verbs.h"
 
@@ -45,9 +45,6 @@ namespace {
 constexpr int64_t kMaxBatchBytes = 8 << 20;
 // Those that are closed before their messages have ended wait for so long more.
 constexpr int64_t kCloseSlackMs = 10'000;
-// How long after a signal a queue that is a topic may still take dead letters.
-constexpr absl::Duration kStoreAfterSignal = absl::Seconds(5);
-constexpr int64_t kQueueCheckMs = 1'000;
 // How long failed lines are collected before they are named.
 constexpr int64_t kNameFailuresMs = 2'000;
 // A dead letter queue can store so many lines soon after a signal.
@@ -248,32 +245,6 @@ void PrintSummary(const Console& console, const broker::ProducerStats& stats,
   PrintPairs(console, pairs);
 }
 
-// Otherwise nobody would notice it before the first message fails.
-void WarnIfQueueIsMissing(const Console& console, const LetterQueue& queue) {
-  const auto admin = broker::Admin::Create(queue.client, kQueueCheckMs);
-  if (!admin.ok()) return;
-  const absl::StatusOr<broker::MetadataView> view = (*admin)->Metadata();
-  if (view.ok() && view->image.topics.contains(queue.topic)) return;
-  console.Warn(absl::StrCat(
-      "dead letters cannot be stored at present: ",
-      (view.ok() ? FindTopic(*view, queue.topic).status() : view.status())
-          .message()));
-}
-
-// Returns null without --dlq-topic.
-absl::StatusOr<std::shared_ptr<broker::TopicDlq>> OpenQueueTopic(
-    const Context& context, const ProduceOptions& options) {
-  if (options.dlq_topic.empty()) return std::shared_ptr<broker::TopicDlq>();
-  if (!options.dlq.empty()) {
-    return UsageError("pass --dlq or --dlq-topic, not both");
-  }
-  ASSIGN_OR_RETURN(LetterQueue queue,
-                   ParseLetterQueue(context, options.dlq_topic));
-  WarnIfQueueIsMissing(context.console(), queue);
-  return broker::TopicDlq::Create({.client = std::move(queue.client)},
-                                  std::move(queue.topic));
-}
-
 // With --dlq, this also opens `spool`.
 absl::StatusOr<std::unique_ptr<broker::Producer>> NewProducer(
     const Context& context, const ProduceOptions& options,
@@ -325,7 +296,8 @@ absl::Status Run(Context& context, const ProduceOptions& options) {
   const Interrupt interrupt;
   ASSIGN_OR_RETURN(auto lines, LineSource::Open(options.file, interrupt.fd()));
   Tally tally(context);  // outlives the producer
-  ASSIGN_OR_RETURN(const auto topic_dlq, OpenQueueTopic(context, options));
+  ASSIGN_OR_RETURN(const auto topic_dlq,
+                   OpenQueueTopic(context, options.dlq_topic, options.dlq));
   std::shared_ptr<broker::SpoolDlq> spool;
   ASSIGN_OR_RETURN(const auto producer,
                    NewProducer(context, options, topic_dlq, spool));

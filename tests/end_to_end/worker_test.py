@@ -1,0 +1,212 @@
+"""What a command gets from `quorate process`, and how it is stopped."""
+
+import contextlib
+import json
+import os
+import pty
+import signal
+import subprocess
+import tempfile
+import time
+import unittest
+from collections.abc import Callable
+from pathlib import Path
+
+QUORATE = os.environ["QUORATE"]
+
+
+class WorkerTest(unittest.TestCase):
+
+    def setUp(self) -> None:
+        self.folder = Path(tempfile.mkdtemp()).resolve()
+        self.topic = self.id().rpartition(".test_")[2]
+        self.quorate("topic", "create", self.topic)
+        self.process = [
+            "process", self.topic, "--group", self.topic, "--db", "db"
+        ]
+
+    def quorate(self,
+                *words: str,
+                code: int = 0,
+                lines: bytes = b"") -> subprocess.CompletedProcess[bytes]:
+        done = subprocess.run([QUORATE, *words],
+                              input=lines,
+                              cwd=self.folder,
+                              capture_output=True,
+                              timeout=120,
+                              check=False)
+        self.assertEqual(done.returncode, code, done.stderr)
+        return done
+
+    def send(self, lines: bytes, *options: str) -> None:
+        self.quorate("produce", self.topic, *options, lines=lines)
+
+    def work(self,
+             script: str,
+             *options: str,
+             code: int = 0) -> subprocess.CompletedProcess[bytes]:
+        return self.quorate(*self.process,
+                            "--until-end",
+                            *options,
+                            "--",
+                            "sh",
+                            "-c",
+                            script,
+                            code=code)
+
+    def await_that(self, what: str, condition: Callable[[], object]) -> None:
+        deadline = time.monotonic() + 60
+        while not condition():
+            self.assertLess(time.monotonic(), deadline, f"never: {what}")
+            time.sleep(0.02)
+
+    def start(self, script: str) -> tuple[subprocess.Popen[bytes], int]:
+        """Returns a worker whose job has created "ready", and its keyboard."""
+        keyboard, terminal = pty.openpty()
+        self.addCleanup(os.close, keyboard)
+        self.addCleanup(os.close, terminal)
+        worker = subprocess.Popen([
+            "env", "--default-signal=INT", "setsid", "--ctty", QUORATE,
+            *self.process, "--", "sh", "-c", script
+        ],
+                                  cwd=self.folder,
+                                  stdin=terminal)
+        self.addCleanup(worker.kill)
+        self.await_that("the job starts", (self.folder / "ready").exists)
+        (self.folder / "ready").unlink()
+        return worker, keyboard
+
+    def survivors(self) -> list[str]:
+        found = []
+        for link in Path("/proc").glob("[0-9]*/cwd"):
+            with contextlib.suppress(OSError):
+                if link.readlink() == self.folder:
+                    found.append(link.parent.name)
+        return found
+
+    def test_input_and_variables(self) -> None:
+        values = [b"$(touch x) \0\xff\r", b"", b"v" * 1_000_000, b"last"]
+        keys = [b"`k` \xff", b"zero\0byte", b"k" * 100_000, b"k" * 140_000]
+        for key, value in zip(keys[:2] + [b""], values):
+            self.send(key + b":" + value + b"\n", "--key-separator", ":")
+        self.send(b"".join(key + b":last\n" for key in keys[2:]),
+                  "--key-separator", ":")
+        done = self.work(
+            'n=$QUORATE_MESSAGE_OFFSET; cat > value$n;'
+            'printf %s "${QUORATE_MESSAGE_KEY-unset}" > key$n;'
+            'echo $QUORATE_MESSAGE_TOPIC $QUORATE_MESSAGE_PARTITION'
+            ' $QUORATE_MESSAGE_ATTEMPT'
+        )
+        self.assertEqual([(self.folder / f"value{n}").read_bytes()
+                          for n in range(4)], values)
+        self.assertEqual([(self.folder / f"key{n}").read_bytes()
+                          for n in range(5)],
+                         [keys[0], b"unset", b"", keys[2], b"unset"])
+        self.assertEqual(done.stderr.count(b"runs without QUORATE_MESSAGE_KEY"),
+                         2)
+        self.assertEqual(
+            done.stdout.decode(), f"{self.topic} 0 1\n" * 5 +
+            "finished 5, repeated 0, skipped 0, dead-lettered 0\n")
+
+    def test_unread_input(self) -> None:
+        self.send(b"v" * 1_000_000 + b"\n")
+        self.assertIn(b"finished 1,", self.work("true").stdout)
+
+    def test_dead_letter_topic(self) -> None:
+        self.quorate("topic", "create", "dead")
+        self.send(b"bad\ngood\n")
+        script = 'echo $QUORATE_MESSAGE_ID >> ids; grep -q good || exit 7'
+        done = self.work(script, "--attempts", "2", "--dlq-topic", "dead",
+                         "--json")
+        self.assertEqual(json.loads(done.stdout), {
+            "finished": 1,
+            "repeated": 1,
+            "skipped": 0,
+            "dead_lettered": 1
+        })
+        letter = json.loads(
+            self.quorate("dlq", "list", "--queue", "dead", "--json").stdout)
+        self.assertEqual(letter["message"], "the command exited with code 7")
+        self.quorate("dlq", "replay", "--queue", "dead")
+        self.work("echo $QUORATE_MESSAGE_ID >> ids")
+        self.assertEqual([
+            name == letter["message_id"]
+            for name in (self.folder / "ids").read_text().split()
+        ], [True, True, False, True])
+
+    def test_without_a_queue(self) -> None:
+        self.send(b"a\nb\n")
+        stopped = self.work("kill -KILL $$", "--attempts", "1",
+                            code=1).stderr.decode()
+        self.assertIn(f"offset 0 of {self.topic}", stopped)
+        self.assertIn("killed by signal 9", stopped)
+        self.assertIn("--dlq FILE", stopped)
+        self.assertTrue(
+            self.work("cat", "--attempts",
+                      "1").stdout.startswith(b"abfinished 2"))
+
+    def test_usage_errors(self) -> None:
+        self.quorate(*self.process, "--", "no-such-program", code=2)
+        self.quorate(*self.process, "--", "/", code=2)
+        self.quorate(*self.process, "--", code=2)
+        self.quorate(*self.process, "--dlq", "spool", code=2)
+        self.quorate(*self.process,
+                     "--dlq-topic",
+                     self.topic,
+                     "--",
+                     "true",
+                     code=2)
+        self.send(b"a\n")
+        (self.folder / "job").write_text("#!/no/such/interpreter\n")
+        (self.folder / "job").chmod(0o755)
+        self.quorate(*self.process, "--", "./job", code=2)
+        self.work("[ $QUORATE_MESSAGE_ATTEMPT = 1 ]", "--attempts", "2")
+
+    def test_a_closed_pipe_costs_no_attempt(self) -> None:
+        self.send(b"a\n")
+        read_end, write_end = os.pipe()
+        os.close(read_end)
+        self.addCleanup(os.close, write_end)
+        code = subprocess.call([QUORATE, *self.process, "--", "cat"],
+                               stdout=write_end,
+                               cwd=self.folder,
+                               timeout=120)
+        self.assertEqual(code, 5)
+        self.work("[ $QUORATE_MESSAGE_ATTEMPT = 1 ]", "--attempts", "2")
+
+    def test_signals_cost_no_attempt(self) -> None:
+        self.send(b"a\n")
+        script = ("echo $QUORATE_MESSAGE_ATTEMPT >> attempts;"
+                  "trap 'exit 0' TERM; sleep 600 & : > ready; wait")
+        for cause in "SIGTERM", "SIGTERM for the group", "Ctrl-C":
+            worker, keyboard = self.start(script)
+            if cause == "Ctrl-C":
+                os.write(keyboard, b"\x03")
+            else:
+                os.kill(worker.pid if cause == "SIGTERM" else -worker.pid,
+                        signal.SIGTERM)
+            self.assertEqual(worker.wait(timeout=60), 0, cause)
+            self.await_that(f"the job ends after {cause}",
+                            lambda: not self.survivors())
+        self.work("echo $QUORATE_MESSAGE_ATTEMPT >> attempts")
+        self.assertEqual((self.folder / "attempts").read_text().split(),
+                         ["1"] * 4)
+
+    def test_nothing_outlives_a_killed_worker(self) -> None:
+        self.send(b"a\n")
+        worker, _ = self.start(
+            "trap '' HUP; setsid sleep 600 & (: > ready; sleep 600); :")
+        worker.kill()
+        worker.wait()
+        self.await_that("the job's processes end", lambda: not self.survivors())
+
+    def test_nothing_of_a_failed_attempt_meets_the_next(self) -> None:
+        self.send(b"a\n")
+        self.work(
+            "if [ $QUORATE_MESSAGE_ATTEMPT = 1 ]; then"
+            "  exec 9> held; flock 9; sleep 600 > /dev/null 2>&1 & exit 1;"
+            "fi; flock --nonblock held true", "--attempts", "2")
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,59 @@
+// CommandJobs: runs the command of `quorate process` for each message, and
+// reports failures. Use it on the main thread only.
+
+#ifndef QUORATE_TOOLS_QUORATE_VERBS_BROKER_COMMAND_JOBS_H_
+#define QUORATE_TOOLS_QUORATE_VERBS_BROKER_COMMAND_JOBS_H_
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "broker/processor/job.h"
+#include "tools/common/console.h"
+#include "tools/common/interrupt.h"
+#include "tools/quorate/verbs/broker/orphan_guard.h"
+
+namespace quorate::tools {
+
+class CommandJobs final : public broker::JobHandler {
+ public:
+  // `console` must outlive it. `queue` is the options by which `quorate dlq`
+  // finds the dead letters.
+  CommandJobs(const Console& console, std::vector<std::string> command,
+              std::string queue)
+      : console_(console),
+        command_(std::move(command)),
+        queue_(std::move(queue)) {}
+
+  // Call it before this process starts a thread. Usage: the command is missing.
+  absl::Status Prepare(const std::string& database, const std::string& group);
+  // Call it before the first job. `interrupt` must outlive the last one.
+  void StopAt(const Interrupt& interrupt) { interrupt_ = &interrupt; }
+  // The number of messages that were run again after an earlier attempt.
+  int64_t repeated() const { return repeated_; }
+
+  broker::JobLocks& locks() override { return *locks_; }
+  absl::Status Run(const broker::Job& job) override;
+  void Report(const broker::ConsumedRecord& record,
+              const broker::JobOutcome& outcome) override;
+
+ private:
+  const Console& console_;
+  const std::vector<std::string> command_;
+  const std::string queue_;
+  std::unique_ptr<broker::JobLocks> locks_;
+  OrphanGuard guard_;
+  const Interrupt* interrupt_ = nullptr;
+  int64_t repeated_ = 0;
+  // The offsets of each partition's latest such messages.
+  std::map<int32_t, int64_t> last_repeated_;
+  std::map<int32_t, int64_t> last_awaited_;
+};
+
+}  // namespace quorate::tools
+
+#endif  // QUORATE_TOOLS_QUORATE_VERBS_BROKER_COMMAND_JOBS_H_
