@@ -45,7 +45,8 @@ struct LogExtent {
   uint64_t size_bytes = 0;  // of the segments
 };
 
-// Reads no records. A missing folder counts as an empty one.
+// Reads no records. A missing folder counts as an empty one, and a segment that
+// cannot be opened as one byte.
 absl::StatusOr<LogExtent> MeasureLog(storage::FileSystem& files,
                                      const StoredLog& log);
 

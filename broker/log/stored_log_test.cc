@@ -85,6 +85,23 @@ uint64_t CallsOfAMove() {
 
 std::string SegmentAt(int64_t offset) { return "d/t-0/" + SegmentName(offset); }
 
+TEST(StoredLogTest, MeasuresASegmentThatCannotBeOpenedAsOneByte) {
+  DiskWithLog it(1, /*segment_bytes=*/10'000);
+  const auto measure = [&](int error) {
+    const uint64_t before = it.disk.calls();
+    EXPECT_TRUE(MeasureLog(it.disk, it.log).ok());
+    // Its last call opens the only segment.
+    const uint64_t last = 2 * it.disk.calls() - before;
+    it.disk.FailAt(last, last, error);
+    auto extent = MeasureLog(it.disk, it.log);
+    it.disk.FailAt(0, 0, 0);
+    return extent;
+  };
+  EXPECT_EQ(measure(EACCES).value_or(LogExtent()).size_bytes, 1u);
+  EXPECT_EQ(measure(EIO).value_or(LogExtent()).size_bytes, 1u);
+  EXPECT_FALSE(measure(EMFILE).ok()) << "a lack of descriptors is no damage";
+}
+
 TEST(StoredLogTest, ACrashAtAnyCallOfAMoveLosesNoRecord) {
   for (uint64_t call = CallsOfAMove(); call > 0; --call) {
     for (const CrashLoss loss : {CrashLoss::kNothing, CrashLoss::kEverything,
