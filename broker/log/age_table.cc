@@ -66,4 +66,14 @@ std::optional<AgeMark> AgeTable::MarkOf(int64_t offset) const {
   return std::nullopt;
 }
 
+AgeMark AgeTable::SpanFrom(int64_t offset, int64_t end_offset,
+                           int64_t error_ms) const {
+  const auto age_of = [this](int64_t at) {
+    return MarkOf(at).value_or(AgeMark()).age_ms;
+  };
+  const int64_t min_age_ms = age_of(offset) - error_ms;
+  if (min_age_ms > 0) end_offset = std::min(end_offset, EndOfAge(min_age_ms));
+  return {end_offset, age_of(end_offset - 1)};
+}
+
 }  // namespace quorate::broker

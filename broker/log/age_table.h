@@ -41,6 +41,9 @@ class AgeTable {
   int64_t EndOfAge(int64_t age_ms) const;
   // Returns the first mark that covers the record at `offset`.
   std::optional<AgeMark> MarkOf(int64_t offset) const;
+  // Returns how far a copy of the records from `offset` to `end_offset` may go,
+  // and one age for all of it. That understates no age by over `error_ms`.
+  AgeMark SpanFrom(int64_t offset, int64_t end_offset, int64_t error_ms) const;
   const std::vector<AgeMark>& marks() const { return marks_; }
 
  private:

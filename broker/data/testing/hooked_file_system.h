@@ -1,17 +1,21 @@
-// HookedFileSystem: the real disk, with a say in what is opened and removed.
+// HookedFileSystem: the real disk, with a say in what is opened, written and
+// removed.
 
 #ifndef QUORATE_BROKER_DATA_TESTING_HOOKED_FILE_SYSTEM_H_
 #define QUORATE_BROKER_DATA_TESTING_HOOKED_FILE_SYSTEM_H_
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
+#include "absl/types/span.h"
 #include "coord/runtime/file_system.h"
 #include "coord/runtime/posix_file_system.h"
 
@@ -24,6 +28,8 @@ class HookedFileSystem final : public storage::FileSystem {
   using Hook = std::function<absl::Status(absl::string_view path)>;
   Hook before_open = [](absl::string_view) { return absl::OkStatus(); };
   Hook before_remove = [](absl::string_view) { return absl::OkStatus(); };
+  // If set, it is called before each write to a file that is opened later.
+  std::function<void()> before_write;
   // If set, it replaces what the real disk reports.
   std::function<uint64_t()> free_bytes;
 
@@ -31,7 +37,9 @@ class HookedFileSystem final : public storage::FileSystem {
       absl::string_view path, storage::OpenMode mode) override {
     absl::Status may = before_open(path);
     if (!may.ok()) return may;
-    return real_->Open(path, mode);
+    auto file = real_->Open(path, mode);
+    if (!file.ok() || !before_write) return file;
+    return std::make_unique<HookedFile>(*std::move(file), before_write);
   }
   absl::Status Remove(absl::string_view path) override {
     absl::Status may = before_remove(path);
@@ -64,6 +72,37 @@ class HookedFileSystem final : public storage::FileSystem {
   }
 
  private:
+  class HookedFile final : public storage::File {
+   public:
+    HookedFile(std::unique_ptr<File> real, std::function<void()> before_write)
+        : real_(std::move(real)), before_write_(std::move(before_write)) {}
+
+    absl::Status Write(uint64_t offset, absl::string_view data) override {
+      before_write_();
+      return real_->Write(offset, data);
+    }
+    absl::StatusOr<size_t> Read(uint64_t offset,
+                                absl::Span<char> out) const override {
+      return real_->Read(offset, out);
+    }
+    absl::StatusOr<uint64_t> Size() const override { return real_->Size(); }
+    absl::Status Preallocate(uint64_t size_bytes) override {
+      return real_->Preallocate(size_bytes);
+    }
+    absl::Status SyncData() override { return real_->SyncData(); }
+    absl::Status WriteOut(uint64_t offset, uint64_t size_bytes) override {
+      return real_->WriteOut(offset, size_bytes);
+    }
+    void DropCache() override { real_->DropCache(); }
+    absl::StatusOr<storage::FileIdentity> Identity() const override {
+      return real_->Identity();
+    }
+
+   private:
+    const std::unique_ptr<File> real_;
+    const std::function<void()> before_write_;
+  };
+
   const std::unique_ptr<storage::FileSystem> real_ =
       storage::MakePosixFileSystem();
 };

@@ -323,13 +323,12 @@ void PartitionWorld::OnFetch(Node& leader, const FollowerFetch& fetch,
   if (parted.ok()) reply.divergence = *parted;
   reply.high_watermark = leader.replica->high_watermark();
   if (parted.ok() && !reply.divergence) {
-    int64_t end =
-        std::min(leader.durable, fetch.offset + random_.Between(1, 4));
-    if (const auto age = AgesNow(leader).MarkOf(fetch.offset)) {
-      end = std::min(end, age->end_offset);
-      reply.age_ms = age->age_ms;
-    }
-    for (int64_t at = fetch.offset; at < end; ++at) {
+    const AgeMark span = AgesNow(leader).SpanFrom(
+        fetch.offset,
+        std::min(leader.durable, fetch.offset + random_.Between(1, 4)),
+        /*error_ms=*/100);
+    reply.age_ms = span.age_ms;
+    for (int64_t at = fetch.offset; at < span.end_offset; ++at) {
       reply.entries.push_back(leader.log[static_cast<size_t>(at)]);
     }
   }
