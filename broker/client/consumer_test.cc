@@ -159,6 +159,65 @@ TEST_F(OnePartitionTest, StartsAtTheEndIfTold) {
   EXPECT_EQ(records[0].record.value, "10");
 }
 
+std::unique_ptr<Consumer> NewLatestMember(const FakeCluster& cluster) {
+  ConsumerOptions options = Options(cluster, "g");
+  options.topics = {"t"};
+  options.fetch.reset = OffsetReset::kLatest;
+  options.auto_commit = false;
+  options.session_timeout_ms = 10'000;
+  return Consumer::Create(options).value();
+}
+
+// Polls until `count` partitions have a position, and expects no records.
+void PollUntilPlaced(Consumer& consumer, size_t count) {
+  for (int i = 0; i < 600 && consumer.Positions().size() < count; ++i)
+    EXPECT_TRUE(consumer.Poll(50).value().empty());
+  ASSERT_EQ(consumer.Positions().size(), count) << "a start was not found";
+}
+
+TEST_F(OnePartitionTest, AGroupGetsNoRecordBeforeItsStartIsCommitted) {
+  Produce(cluster_, 0, 10);
+  std::atomic<bool> refuses = true;
+  cluster_.Inject(Method::kCommitOffsets,
+                  {.before = absl::UnavailableError("down")},
+                  [&] { return refuses.load(); });
+  const auto consumer = NewLatestMember(cluster_);
+  PollUntilPlaced(*consumer, 1);
+  Produce(cluster_, 10, 11);
+  EXPECT_TRUE(consumer->Poll(500).value().empty());
+  EXPECT_FALSE(consumer->Obstacle().ok());
+  refuses = false;
+  ASSERT_EQ(Read(*consumer, 1).size(), 1u);
+  EXPECT_EQ(cluster_.CommittedOffset("g", {"t", 0}), 10);
+}
+
+TEST(ConsumerTest, AStartThatCannotBeFoundHoldsUpNoOtherAndFailsTheClose) {
+  FakeCluster cluster(2);
+  cluster.AddTopic("t", 2);
+  cluster.SetLeader({"t", 0}, 2);
+  cluster.SetLeader({"t", 1}, 1);
+  cluster.Kill(2);
+  const auto consumer = NewLatestMember(cluster);
+  PollUntilPlaced(*consumer, 1);
+  const auto producer =
+      Producer::Create({.client = {.bootstrap = {cluster.AddressOf(1)}}});
+  ASSERT_TRUE((*producer)->Send({.topic = "t", .partition = 1}, nullptr).ok());
+  ASSERT_EQ(Read(*consumer, 1).size(), 1u);
+  EXPECT_EQ(cluster.CommittedOffset("g", {"t", 1}), 0);
+  EXPECT_EQ(consumer->Commit(), absl::OkStatus());
+  EXPECT_TRUE(absl::IsDeadlineExceeded(consumer->Close()));
+}
+
+TEST_F(OnePartitionTest, ClosingCommitsAStartThatNoPollHasSeen) {
+  Produce(cluster_, 0, 10);
+  ConsumerOptions options = Options(cluster_, "g");
+  options.fetch.reset = OffsetReset::kLatest;
+  const auto consumer = Consumer::Create(options).value();
+  ASSERT_TRUE(consumer->Assign({{{"t", 0}, std::nullopt}}).ok());
+  EXPECT_EQ(consumer->Close(), absl::OkStatus());
+  EXPECT_EQ(cluster_.CommittedOffset("g", {"t", 0}), 10);
+}
+
 TEST_F(OnePartitionTest, AMissingOffsetIsAnErrorUnlessToldOtherwise) {
   Produce(cluster_, 0, 10);
   cluster_.SetLogStart({"t", 0}, 4);

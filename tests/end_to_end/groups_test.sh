@@ -111,7 +111,7 @@ expect 0 tick consume wide --group portions --from latest --max 1
 { quorate consume wide --group unread --from latest --timeout 2s 2> unread.out ||
   echo "$?" > unread.code; } | head --lines=1 > /dev/null
 equal 3 "$(< unread.code)" "the exit code without a start"
-await_text unread.out "group unread may have no start in wide/"
+await_text unread.out "skip records: wide/"
 kill -TERM "${ticker}"
 await_exit "${ticker}"
 report
