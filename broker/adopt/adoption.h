@@ -25,7 +25,8 @@ struct AdoptionRequest {
   std::vector<std::string> directories = {};
   // The parent of the session's ensemble, 16 bytes; empty: it has none.
   std::string parent_ensemble_id = {};
-  // The brokers to wait for; empty: all that the stored topics name.
+  // All brokers that still exist, which the adoption waits for. The stored
+  // topics cannot tell, because they may be older than the logs.
   std::set<BrokerId> brokers = {};
   // If the ensemble has no /broker, it is then reserved by AclByRoles().
   bool requires_tls = false;
@@ -36,9 +37,6 @@ struct AdoptionResult {
   std::vector<BrokerId> adopted = {};
   // If not empty, nothing was adopted: these brokers' inventories are missing.
   std::set<BrokerId> awaited = {};
-  // Nothing was adopted, because the stored topics may not name all brokers
-  // that have records. The request must list them.
-  bool needs_brokers = false;
   std::vector<std::string> warnings = {};
 };
 

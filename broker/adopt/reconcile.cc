@@ -189,21 +189,4 @@ std::map<std::string, ReconciledTopic> Reconcile(
   return results;
 }
 
-bool HasUnlistedLogs(const std::map<std::string, TopicState>& stored,
-                     const Inventories& inventories) {
-  const ClusterImage image = {.topics = stored};
-  for (const auto& [id, inventory] : inventories) {
-    for (const auto& [name, log] : inventory.logs) {
-      const auto of = ParseLogName(name);
-      if (!of) continue;
-      const PartitionState* state = image.Find(of->first, of->second);
-      if (state == nullptr || !state->IsReplica(id) ||
-          log.topic_id > stored.at(of->first).topic_id) {
-        return true;
-      }
-    }
-  }
-  return false;
-}
-
 }  // namespace quorate::broker

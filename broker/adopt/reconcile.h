@@ -33,11 +33,6 @@ std::map<std::string, ReconciledTopic> Reconcile(
     const std::map<std::string, TopicState>& stored,
     const Inventories& inventories);
 
-// Whether a broker has a log that `stored` does not account for. Unknown
-// brokers may then have such logs too.
-bool HasUnlistedLogs(const std::map<std::string, TopicState>& stored,
-                     const Inventories& inventories);
-
 }  // namespace quorate::broker
 
 #endif  // QUORATE_BROKER_ADOPT_RECONCILE_H_

@@ -117,16 +117,5 @@ TEST_F(ReconcileTest, AnInventorySurvivesItsZnode) {
   }
 }
 
-TEST_F(ReconcileTest, NoticesLogsThatAreNewerThanTheStoredTopics) {
-  SetLog(1, 20, 20, {{0, 2}});
-  EXPECT_FALSE(HasUnlistedLogs(stored_, inventories_));
-  EXPECT_TRUE(HasUnlistedLogs({}, inventories_));
-  inventories_[1].logs["t-0"].topic_id = 8;
-  EXPECT_TRUE(HasUnlistedLogs(stored_, inventories_)) << "recreated";
-  inventories_.erase(1);
-  SetLog(4, 20, 20, {{0, 2}});
-  EXPECT_TRUE(HasUnlistedLogs(stored_, inventories_)) << "reassigned";
-}
-
 }  // namespace
 }  // namespace quorate::broker

@@ -164,7 +164,7 @@ equal 4 "$(quorate cluster status | grep --count "in another ensemble")" "broker
 for id in 1 2 3 4; do expect 0 "killed" cluster kill "broker-${id}"; done
 expect 5 "has exited*the members are serving" cluster up
 expect 0 "" get / --timeout 5s
-expect 0 "broker 1, 2, 3, 4 can now" broker adopt "${dir}"/broker-*/data
+expect 0 "broker 1, 2, 3, 4 can now" broker adopt --ids 1,2,3,4 "${dir}"/broker-*/data
 # It waits for the sessions that the old ensemble had.
 expect 0 "brokers at" cluster up
 expect 0 "orders" topic list
@@ -187,7 +187,7 @@ export QUORATE_DIR="${SCRATCH}/new"
 cluster_up "${QUORATE_DIR}" --from-snapshot "${SCRATCH}/backup" > /dev/null
 mv "${SCRATCH}"/old/broker-* "${QUORATE_DIR}"
 expect 5 "Nothing was erased*quorate broker adopt" cluster up --brokers 2
-expect 0 "broker 1, 2 can now" broker adopt "${QUORATE_DIR}"/broker-*/data
+expect 0 "broker 1, 2 can now" broker adopt --ids 1,2 "${QUORATE_DIR}"/broker-*/data
 expect 0 "brokers at" cluster up --brokers 2 "${short[@]}"
 expect 0 precious consume orders --until-end --timeout 30s
 

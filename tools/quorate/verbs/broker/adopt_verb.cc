@@ -30,11 +30,14 @@ struct AdoptOptions {
 };
 
 absl::Status Run(Context& context, const AdoptOptions& options) {
-  broker::AdoptionRequest request = {.directories = options.directories};
-  if (!options.ids.empty()) {
-    ASSIGN_OR_RETURN(const auto ids, ParseBrokerIds("--ids", options.ids));
-    request.brokers = {ids.begin(), ids.end()};
+  if (options.ids.empty()) {
+    return UsageError(
+        "--ids is required: list all brokers that still exist, on any machine, "
+        "as in --ids 1,2,3");
   }
+  ASSIGN_OR_RETURN(const auto ids, ParseBrokerIds("--ids", options.ids));
+  broker::AdoptionRequest request = {.directories = options.directories,
+                                     .brokers = {ids.begin(), ids.end()}};
   ASSIGN_OR_RETURN(client::Session* const session, context.Session());
   ASSIGN_OR_RETURN(client::AdminClient* const admin, context.Admin());
   ASSIGN_OR_RETURN(const auto member, admin->Status(session->endpoint()));
@@ -55,14 +58,6 @@ absl::Status Run(Context& context, const AdoptOptions& options) {
   for (const std::string& warning : result->warnings) {
     console.Remark(absl::StrCat("warning: ", warning));
   }
-  if (result->needs_brokers) {
-    return WithHint(
-        KindError(
-            absl::StatusCode::kAborted, "NotEnoughBrokers",
-            "the logs were recorded, but the ensemble's topics do not list "
-            "all of them, so it cannot tell which brokers have records"),
-        "list all present brokers, on any machine, as in --ids 1,2,3");
-  }
   if (!result->awaited.empty()) {
     return WithHint(
         KindError(absl::StatusCode::kAborted, "NotEnoughBrokers",
@@ -70,7 +65,7 @@ absl::Status Run(Context& context, const AdoptOptions& options) {
                                absl::StrJoin(result->awaited, ", "),
                                " are still missing")),
         "run this command for those brokers, and then here again; if one is "
-        "lost for good, list all others with --ids");
+        "lost for good, leave it out of --ids");
   }
   console.Print({{"adopted", result->adopted}, {"warnings", result->warnings}},
                 absl::StrCat("broker ", absl::StrJoin(result->adopted, ", "),
@@ -89,9 +84,8 @@ void AddAdoptVerb(Verb& group, Context& context) {
       .Positional("DATA_DIR", &options->directories,
                   "the data directories of the brokers on this machine")
       .Option("--ids", &options->ids, "ID,...",
-              "all brokers that still exist, on any machine. By default, the "
-              "command waits for the brokers that the stored topics name, and "
-              "refuses if a log shows that those are outdated")
+              "all brokers that still exist, on any machine (required). One "
+              "that is left out cannot start with its records")
       .Example(
           "quorate broker adopt /var/lib/brokerd --ids 1,2,3 --endpoints "
           "10.0.0.1:7400")
