@@ -152,9 +152,6 @@ class LocalCluster {
         file_(std::move(file)) {}
 
   std::vector<std::string> ArgumentsOf(const ClusterMember& member) const;
-  // Decides whether the member opens a ZooKeeper port at its next start, and
-  // chooses one if it has none yet.
-  absl::Status PrepareZooKeeperPort(ClusterMember& member);
   absl::StatusOr<ClusterMember*> FindMember(uint64_t id);
   std::vector<std::string> ArgumentsOf(const ClusterBroker& broker) const;
   // Usage: no such broker.
@@ -177,8 +174,6 @@ class LocalCluster {
   ClusterFile file_;
   // Held until their member is started, by address.
   std::map<std::string, HeldPort> ports_;
-  // Whether a coordd has a ZooKeeper port, by the program's path.
-  std::map<std::string, bool> speaks_zookeeper_;
 };
 
 // Returns Unreachable, with the command that starts it, if `directory` holds a
