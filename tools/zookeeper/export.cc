@@ -13,15 +13,18 @@
 #include <string>
 #include <system_error>
 #include <utility>
+#include <vector>
 
 #include "absl/cleanup/cleanup.h"
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/string_view.h"
 #include "coord/base/status_macros.h"
 #include "coord/replica/sessions/password.h"
 #include "coord/runtime/file_system.h"
 #include "coord/runtime/posix_file_system.h"
+#include "coord/tree/acl.h"
 #include "coord/tree/tree.h"
 #include "coord/zookeeper/export/data_files.h"
 #include "tools/common/atomic_file.h"
@@ -48,6 +51,36 @@ absl::Status MakeDurableDirectories(const std::string& path) {
     RETURN_IF_ERROR(SyncDirectory(made.parent_path().string()));
   }
   return absl::OkStatus();
+}
+
+// A znode that has its parent's ACL is counted, but not named.
+void WarnOfRoles(const tree::Tree& tree, ExportReport& report) {
+  constexpr size_t kMaxNamed = 100;
+  const auto is_role = [](const tree::AclEntry& entry) {
+    return entry.identity.scheme == tree::kRoleScheme;
+  };
+  size_t count = 0;
+  std::vector<std::string> tops;
+  for (const tree::Znode* node = &tree.root(); node != nullptr;
+       node = tree::Tree::Next(*node)) {
+    if (std::ranges::none_of(*tree.AclOf(*node), is_role)) continue;
+    ++count;
+    if (node->parent() == nullptr || node->parent()->acl() != node->acl())
+      tops.push_back(Printable(node->Path()));
+  }
+  if (count == 0) return;
+  if (const size_t all = tops.size(); all > kMaxNamed) {
+    tops.resize(kMaxNamed);
+    tops.push_back(absl::StrCat("and ", all - kMaxNamed, " more"));
+  }
+  report.warnings.push_back(absl::StrCat(
+      "ZooKeeper ignores ACL entries of the scheme role, so operators and "
+      "brokers lose those permissions. The znodes with such entries, ",
+      count, " in all, are at and below: ", absl::StrJoin(tops, ", "),
+      ". If the ensemble still serves, replace the entries first, with "
+      "`quorate acl set`. Otherwise start ZooKeeper with "
+      "-Dzookeeper.DigestAuthenticationProvider.superDigest=USER:HASH, log in "
+      "as that user, and replace them with `setAcl` in zkCli.sh"));
 }
 
 }  // namespace
@@ -82,6 +115,7 @@ ExportReport DescribeExport(const tree::StateMachine& state) {
         "start ZooKeeper with a -Djute.maxbuffer above ",
         largest->data().size(), ", the size of ", Printable(largest->Path())));
   }
+  WarnOfRoles(tree, report);
   return report;
 }
 

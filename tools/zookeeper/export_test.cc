@@ -122,6 +122,28 @@ TEST(ExportTest, RandomTreesSurviveTheWayThereAndBack) {
   }
 }
 
+TEST(ExportTest, NamesTheZnodesWhoseRolesZooKeeperIgnores) {
+  using ::testing::HasSubstr;
+  const tree::Acl closed = {{tree::kAllPermissions, {"role", "operator"}}};
+  auto tree = std::make_unique<tree::Tree>();
+  Zxid zxid(7, 1);
+  for (const char* path : {"/a", "/a/same", "/open", "/open/b"}) {
+    zxid = zxid.Next();
+    const bool is_open = std::string(path) == "/open";
+    tree->Create(path, "", is_open ? tree::OpenAcl() : closed, 0, zxid, 0);
+  }
+  const auto report =
+      ExportToZooKeeper({zxid, std::move(tree), {}, tree::kNewestFormat},
+                        FreshDirectory("roles"), GoOn);
+  ASSERT_TRUE(report.ok()) << report.status();
+  EXPECT_THAT(report->warnings,
+              ::testing::Contains(::testing::AllOf(
+                  HasSubstr("3 in all, are at and below: /a, /open/b."),
+                  HasSubstr("superDigest"))));
+  EXPECT_THAT(DescribeExport(RandomState(1)).warnings,
+              ::testing::Each(::testing::Not(HasSubstr("role"))));
+}
+
 TEST(ExportTest, NamesTheSessionsThatExpireAndWhatZooKeeperNeeds) {
   const tree::StateMachine state = RandomState(1);
   const std::string directory = FreshDirectory("report");
