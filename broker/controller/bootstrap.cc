@@ -95,8 +95,8 @@ absl::Status CheckOwned(client::Session& session) {
         "--auth-file, or first restrict the znode to the brokers: quorate "
         "--auth digest:USER:PASSWORD acl set ",
         kRootPath,
-        " digest:USER:HASH:cdrwa,world:anyone:r; see docs/security.md for the "
-        "hash and the next steps"));
+        " digest:USER:HASH:cdrwa,world:anyone:r --only; see docs/security.md "
+        "for the hash and the next steps"));
   }
   return absl::OkStatus();
 }
@@ -147,8 +147,8 @@ absl::Status MissingZnodeError(absl::string_view path,
       "brokers' directories, which still hold the records, and follow \"The "
       "brokers' znodes were deleted\" in docs/recovery.md. `quorate broker "
       "salvage` loses the groups' offsets and the topics' settings. A restore "
-      "with `quorate broker adopt` keeps those, but discards every "
-      "application's later writes to the ensemble"));
+      "with `quorate broker adopt DATA_DIR --ids ALL_BROKER_IDS` keeps those, "
+      "but discards every application's later writes to the ensemble"));
 }
 
 }  // namespace quorate::broker

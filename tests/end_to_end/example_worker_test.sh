@@ -109,7 +109,7 @@ for name in a b; do
 done
 
 # A permanent error ends a worker.
-await 0 "" acl set / world:anyone:r
+await 0 "" acl set / --only world:anyone:r
 start_worker a
 await_exit "${workers[a]}"
 equal 1 "${exit_code}" "exit code without permission"

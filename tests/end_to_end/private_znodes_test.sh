@@ -24,8 +24,8 @@ quorate acl set /team/a --only auth::cdrwa "${ann[@]}" > /dev/null
 expect 2 "world:anyone could still read /team/a/b;*--recursive" \
   acl set /team auth::cdrwa "${ann[@]}"
 expect 0 a ls /team
-expect 0 "warning: you may not list /team/a," acl set /team auth::cdrwa \
-  "${bob[@]}"
+expect 2 "you may not list /team/a,*--only" acl set /team auth::cdrwa "${bob[@]}"
+expect 0 "" acl set /team auth::cdrwa --only "${bob[@]}"
 expect 1 "NoAuth for /team/a*only a part" acl set -r /team auth::cdrwa \
   "${bob[@]}"
 expect 2 "/team/a has another ACL than /team, and digest:bob*--force" acl set -r /team \
@@ -37,6 +37,21 @@ expect 0 "descendants changed: 3" acl set -r /team auth::cdrwa --force \
 expect 1 NoAuth get /team/a/b/secret
 expect 2 "digest:bob could still read /team/a;" acl set /team auth::cdrwa \
   "${ann[@]}"
+
+echo "nor does it leave a removed writer below, but it may always widen"
+quorate create /config --acl auth::cdrwa,world:anyone:r "${ann[@]}" "${bob[@]}" > /dev/null
+quorate put /config/host value "${bob[@]}" > /dev/null
+expect 2 "digest:bob could still write /config/host;" acl set /config \
+  auth::cdrwa,world:anyone:r "${ann[@]}"
+quorate create /config/own --acl auth::cdrwa "${bob[@]}" > /dev/null
+expect 0 "" acl set /config world:anyone:cdrwa "${ann[@]}"
+
+echo "a creator learns how to get a usable ACL"
+quorate create /drop --acl auth::cdrwa,world:anyone:c "${ann[@]}" > /dev/null
+quorate create /drop/bob "${bob[@]}" > /dev/null
+expect 1 "NoAuth*--acl auth::cdrwa" acl set /drop/bob auth::cdrwa "${bob[@]}"
+expect 1 "--no-acl*--acl auth::cdrwa" export /drop/bob "${bob[@]}"
+expect 1 "NoAuth*create each parent first" create -p /drop/a/b --acl world:anyone:r
 
 echo "a hidden digest is not taken for the user's new password"
 quorate create /renewed --acl auth::cdrwa "${ann[@]}" > /dev/null

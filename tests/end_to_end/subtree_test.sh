@@ -18,7 +18,7 @@ create /app/lease --ttl 1h
 create /app/private secret --acl auth::cdrwa,world:anyone:r
 create /app/read-only
 create /app/read-only/child
-acl set /app/read-only world:anyone:r
+acl set /app/read-only world:anyone:r --only
 END
 expect 1 "--no-acl" export /app
 expect 0 '"data_base64":"/wA="' export /app --no-acl

@@ -77,5 +77,8 @@ folder_library(
 )
 
 folder_tests(
-    deps = [":verbs"],
+    deps = [
+        ":verbs",
+        "//tools/quorate/verbs/testing",
+    ],
 )

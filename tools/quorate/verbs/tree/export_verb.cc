@@ -1,6 +1,5 @@
 // export
 
-#include <algorithm>
 #include <cstddef>
 #include <memory>
 #include <ostream>
@@ -8,7 +7,6 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "coord/base/status_macros.h"
 #include "coord/client/session.h"
@@ -19,6 +17,7 @@
 #include "tools/common/failure.h"
 #include "tools/common/text.h"
 #include "tools/quorate/context.h"
+#include "tools/quorate/verbs/tree/acl_rules.h"
 #include "tools/quorate/verbs/tree/live_subtree.h"
 #include "tools/quorate/verbs/tree/saved_tree.h"
 #include "tools/quorate/verbs/tree/subtree_json.h"
@@ -34,16 +33,15 @@ struct ExportOptions {
 };
 
 absl::Status CheckNotMasked(const client::Create& znode) {
-  const auto is_masked = [](const client::AclEntry& entry) {
-    return entry.scheme == "digest" && absl::EndsWith(entry.id, ":x");
-  };
-  if (std::ranges::none_of(znode.acl, is_masked)) return absl::OkStatus();
-  return KindError(
-      absl::StatusCode::kPermissionDenied, "NoAuth",
-      absl::StrCat("the ACL of ", znode.path, ", ", FormatAcl(znode.acl),
-                   ", could not be imported again. Only a user with the "
-                   "admin permission sees its digests; to export without "
-                   "ACLs, pass --no-acl"));
+  if (!HasHiddenDigests(znode.acl)) return absl::OkStatus();
+  return WithHint(
+      KindError(
+          absl::StatusCode::kPermissionDenied, "NoAuth",
+          absl::StrCat("the ACL of ", znode.path, ", ", FormatAcl(znode.acl),
+                       ", could not be imported again. Only a user with the "
+                       "admin permission sees its digests; to export without "
+                       "ACLs, pass --no-acl")),
+      kHiddenDigestsHint);
 }
 
 absl::StatusOr<Subtree> ReadLive(Context& context, const ExportOptions& options,

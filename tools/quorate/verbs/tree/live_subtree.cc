@@ -34,8 +34,8 @@ absl::Status SubtreeChanged(const std::string& path, absl::string_view how) {
       KindError(absl::StatusCode::kAborted, "SubtreeChanged",
                 absl::StrCat("nothing was exported, because ", Printable(path),
                              " ", how)),
-      "try again, or export from a backup: quorate snapshot save FILE, and "
-      "then pass --snapshot FILE");
+      "try again, if possible on a machine near the members. Or let an "
+      "operator run quorate snapshot save FILE, and pass --snapshot FILE");
 }
 
 bool IsAtOrBelow(const std::string& path, absl::string_view top) {

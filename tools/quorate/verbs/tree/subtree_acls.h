@@ -1,40 +1,46 @@
-// The ACLs of a znode's descendants, for `acl set`. Below the root, this leaves
-// out /zookeeper and /broker, whose servers depend on their ACLs.
+// Applies acl_rules.h to a znode's descendants, for `acl set`. Below the root,
+// this leaves out /zookeeper and /broker, whose servers depend on their ACLs.
 
 #ifndef QUORATE_TOOLS_QUORATE_VERBS_TREE_SUBTREE_ACLS_H_
 #define QUORATE_TOOLS_QUORATE_VERBS_TREE_SUBTREE_ACLS_H_
 
 #include <cstddef>
+#include <optional>
 #include <string>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "coord/client/types.h"
-#include "tools/quorate/context.h"
+#include "tools/quorate/verbs/tree/acl_rules.h"
+#include "tools/quorate/verbs/tree/pipeline.h"
 
 namespace quorate::tools {
 
-// Returns Usage if a descendant of `path` has a reader whom `acl` shuts out.
-// Warns if the caller may not list all descendants.
-absl::Status CheckNoOtherReaderBelow(Context& context, const std::string& path,
-                                     const client::Acl& acl);
+// Returns Usage if a client could keep a permission below `path` that `change`
+// takes away, or if the caller cannot check that.
+absl::Status CheckNoPermissionKeptBelow(const Pipeline& pipeline,
+                                        const std::string& path,
+                                        const AclChange& change);
 
-// Returns Usage if `acl` would give somebody a new permission on a descendant
-// whose ACL is not that of `path`, or if the caller may not list `path`.
-absl::Status CheckNoPrivateOpenedBelow(Context& context,
+// Returns Usage if `change` would give somebody a new permission on a
+// descendant whose ACL is not that of `path`, or if the caller may not list
+// `path`.
+absl::Status CheckNoPrivateOpenedBelow(const Pipeline& pipeline,
                                        const std::string& path,
-                                       const client::Acl& acl);
+                                       const AclChange& change);
 
 struct SubtreeAclResult {
   client::WriteResult top;
   size_t descendants = 0;
 };
 
-// Gives `acl` to `path` and all its descendants, but not atomically. It goes on
-// after a descendant's NoAuth, and returns that error at the end.
-absl::StatusOr<SubtreeAclResult> SetSubtreeAcl(Context& context,
-                                               const std::string& path,
-                                               const client::Acl& acl);
+// Gives `acl` to `path` and all its descendants, but not atomically. With
+// `checked`, it leaves out a descendant on which that change would by now give
+// somebody a new permission. It goes on after such a znode, or a descendant's
+// NoAuth, and returns an error at the end.
+absl::StatusOr<SubtreeAclResult> SetSubtreeAcl(
+    const Pipeline& pipeline, const std::string& path, const client::Acl& acl,
+    const std::optional<AclChange>& checked);
 
 }  // namespace quorate::tools
 

@@ -103,7 +103,14 @@ absl::Status RunCreate(Context& context, CreateOptions& options) {
   options.request.data = std::move(data);
   ASSIGN_OR_RETURN(client::Create create, ToCreate(options.request));
   if (options.parents) {
-    RETURN_IF_ERROR(EnsureParents(context, create.path));
+    const absl::Status made = EnsureParents(context, create.path);
+    if (KindOf(made) == "NoAuth" && !create.acl.empty()) {
+      return WithHint(made,
+                      "--acl applies only to the last znode; create each "
+                      "parent first, with --acl, or log in with --auth "
+                      "digest:USER:PASSWORD");
+    }
+    RETURN_IF_ERROR(made);
   }
   const bool hold = options.request.ephemeral && !context.in_shell();
   std::optional<Interrupt> interrupt;
