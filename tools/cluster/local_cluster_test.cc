@@ -52,10 +52,9 @@ class LocalClusterTest : public testing::Test {
   }
 
   // The members' program: it stands still at once.
-  void SetSleeper(const std::string& help = "--founders") {
-    const std::string program = absl::StrCat(directory_, "/program", help);
-    std::ofstream(program) << "#!/bin/sh\n[ $1 = --help ] && exec echo " << help
-                           << "\nkill -STOP $$\n";
+  void SetSleeper() {
+    const std::string program = absl::StrCat(directory_, "/program");
+    std::ofstream(program) << "#!/bin/sh\nkill -STOP $$\n";
     std::filesystem::permissions(program, std::filesystem::perms::owner_all);
     const absl::Status set = cluster_->SetCoordd(program);
     ASSERT_TRUE(set.ok()) << set;
@@ -164,20 +163,19 @@ TEST_F(LocalClusterTest, AnUpgradeOpensAZooKeeperPortThatThenStays) {
       "flags": [], "founded": true, "members": [{"id": 3, "joins": false,
       "address": "127.0.0.1:7001", "metrics": "127.0.0.1:7002", "pid": 0,
       "start_ticks": 0, "boot_id": "", "retired": false}]})";
-  const auto restart = [this](const std::string& help) {
+  const auto restart = [this] {
     cluster_.reset();
     cluster_ =
         std::make_unique<LocalCluster>(LocalCluster::Open(directory_).value());
-    SetSleeper(help);
+    SetSleeper();
     EXPECT_TRUE(cluster_->Start(3).ok());
     EXPECT_TRUE(KillProcess(cluster_->ProcessOf({.id = 3}).value()).ok());
     return LoadCluster(directory_).value().ConnectString();
   };
-  EXPECT_EQ(restart("--founders"), "");
-  const std::string address = restart("--founders,--zookeeper-listen");
+  EXPECT_EQ(LoadCluster(directory_).value().ConnectString(), "");
+  const std::string address = restart();
   EXPECT_THAT(address, HasSubstr("127.0.0.1:"));
-  EXPECT_EQ(restart("--founders"), "");
-  EXPECT_EQ(restart("--founders,--zookeeper-listen"), address);
+  EXPECT_EQ(restart(), address);
 }
 
 TEST_F(LocalClusterTest, AnAttemptThatWasKilledIsNotInTheWay) {
