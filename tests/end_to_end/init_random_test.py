@@ -174,6 +174,8 @@ class InitTest(unittest.TestCase):
             server.start()
             for machine in MACHINES:
                 site.start(machine)
+            # An order that gets no answer would rule out a refusal.
+            site.statuses()
             result = result_of(site.init([site.address(9)]))
             server.stop(0).wait(30)
         return [result]
@@ -183,11 +185,8 @@ class InitTest(unittest.TestCase):
 
     def own_lists_behind_a_balancer(self, site: Site) -> None:
         site.flags = {n: site.founders(n) for n in MACHINES}
-        results = self.through_a_balancer(site)
-        if results[0][0] == REFUSED:
-            self.check_nothing(site, results, REFUSED)
-        else:
-            self.check_one_ensemble(site, results)
+        # Each order reaches another founder than the one that was asked.
+        self.check_nothing(site, self.through_a_balancer(site), REFUSED)
 
     def test_the_exit_code_is_true(self) -> None:
         def play(number: int, story: Callable[[Site], None]) -> None:
