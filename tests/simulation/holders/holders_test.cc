@@ -12,7 +12,7 @@
 namespace quorate::simulation {
 namespace {
 
-constexpr int kHolders = 60;
+constexpr int kHolders = 200;
 // That of `quorate lock` with a command.
 constexpr int32_t kCommandGraceMs = 5'250;
 
