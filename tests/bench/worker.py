@@ -76,7 +76,8 @@ def measure() -> None:
                time_syncs(2 * MESSAGES),
                work("small", f"round{number}", MESSAGES)[0])
               for number in range(ROUNDS)]
-    pipe, syncs, worker = map(statistics.median, zip(*rounds))
+    pipe, syncs, worker = (statistics.median(times[column] for times in rounds)
+                           for column in range(3))
     print(f"{MESSAGES} messages, medians of {ROUNDS} rounds")
     print(f"  consume | xargs -n1 true    {pipe:6.2f} s")
     print(f"  two syncs for each message  {syncs:6.2f} s")
