@@ -23,15 +23,18 @@ ClientGate::ClientGate(Release& release, const std::string& directory)
 
 void ClientGate::Update(const coord::v1::StatusResponse& status,
                         client::AdminClient& admin) {
-  // A lone voter also calls itself a follower until it has elected itself.
-  if (status.role() == "follower" && status.leader_id() != 0) Open();
-  if (status.role() != "leader" || is_recorded_) return;
+  const bool leads = status.role() == "leader";
+  if (is_recorded_ || (!leads && (is_open_ || status.role() != "follower")))
+    return;
   const auto members = admin.Members();
   if (!members.ok()) return;
   const int voters = CountVoters(*members);
+  if (voters > 1) Open();
+  // A lone voter calls itself a follower until it has elected itself.
+  if (!leads) return;
   const absl::StatusOr<bool> opens = release_.OpenToClients(voters);
   is_recorded_ = opens.value_or(false);
-  if (voters > 1 || opens.value_or(!FileExists(closed_path_))) Open();
+  if (opens.value_or(!FileExists(closed_path_))) Open();
 }
 
 void ClientGate::Open() {

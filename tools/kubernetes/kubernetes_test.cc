@@ -270,10 +270,9 @@ TEST_F(ReleaseTest, TheAgentLogsWhyItsCertificateIsRefused) {
 class ClientGateTest : public ReleaseTest {
  protected:
   // Whether a pod that has just started opens to clients.
-  bool Opens(const std::string& role, uint64_t leader_id, int voters) {
+  bool Opens(const std::string& role, int voters) {
     coord::v1::StatusResponse status;
     status.set_role(role);
-    status.set_leader_id(leader_id);
     MockAdmin admin;
     EXPECT_CALL(admin, Members).WillRepeatedly([voters] {
       return MembersOf(voters, /*learners=*/0, /*leader=*/1);
@@ -290,20 +289,20 @@ TEST_F(ClientGateTest, StaysClosedUntilASecondMemberVotes) {
   for (const absl::Status& api :
        {absl::OkStatus(), absl::UnavailableError("down")}) {
     api_.failure = api;
-    EXPECT_FALSE(Opens("follower", /*leader_id=*/0, /*voters=*/1));
-    EXPECT_FALSE(Opens("leader", /*leader_id=*/1, /*voters=*/1));
+    EXPECT_FALSE(Opens("follower", /*voters=*/1));
+    EXPECT_FALSE(Opens("leader", /*voters=*/1));
   }
-  EXPECT_TRUE(Opens("follower", /*leader_id=*/2, /*voters=*/2));
-  EXPECT_TRUE(Opens("leader", /*leader_id=*/1, /*voters=*/2));
+  EXPECT_TRUE(Opens("follower", /*voters=*/2));
+  EXPECT_TRUE(Opens("leader", /*voters=*/2));
   // The release may be scaled in to one replica later.
-  EXPECT_TRUE(Opens("leader", /*leader_id=*/1, /*voters=*/1));
+  EXPECT_TRUE(Opens("leader", /*voters=*/1));
 }
 
 TEST_F(ClientGateTest, AReleaseOfOneOpensWhileTheApiServerIsAway) {
   api_.objects["statefulsets/my-zk"]["spec"]["replicas"] = 1U;
   ASSERT_EQ(Prepare(0), "");
   api_.failure = absl::UnavailableError("down");
-  EXPECT_TRUE(Opens("leader", /*leader_id=*/1, /*voters=*/1));
+  EXPECT_TRUE(Opens("leader", /*voters=*/1));
 }
 
 TEST_F(ReleaseTest, FoundsNothingWhileAnotherVolumeMayHoldAnEnsemble) {
