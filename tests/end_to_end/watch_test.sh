@@ -55,6 +55,14 @@ await 0 "" put /config after
 within 60 ends_on after
 equal "" "$(uniq --repeated text.out)" "values that were printed twice"
 
+echo "a silent member is reported before the session expires"
+start frozen /config --values
+await_text frozen.out after
+quorate cluster pause 1 > /dev/null
+await_text frozen.err "lost the connection"
+quorate cluster resume 1 > /dev/null
+await 0 after get /config
+
 echo "a znode that may not be read"
 expect 0 "" acl set /config auth::cdrwa --auth digest:ann:secret
 expect 1 NoAuth watch /config --values

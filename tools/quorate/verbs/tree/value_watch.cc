@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <thread>
+#include <variant>
 
 #include "absl/strings/str_cat.h"
 #include "coord/base/status_macros.h"
@@ -41,14 +42,23 @@ absl::StatusOr<bool> ValueWatch::PrintNext(absl::Duration timeout) {
   const client::SessionState state = session_->state();
   if (std::exchange(reported_state_, state) != state)
     context_.console().Warn(DescribeChangeTo(state));
-  absl::StatusOr<bool> printed = false;
-  if (state == client::SessionState::kConnected) {
-    if (MonotonicMs() >= next_read_ms_) printed = ReadAndPrint();
+  absl::Status status;
+  if (reading_.valid()) {
+    if (reading_.wait_for(absl::ToChronoMilliseconds(timeout)) !=
+        std::future_status::ready) {
+      return false;
+    }
+    absl::StatusOr<bool> printed = Print(reading_.get());
+    if (printed.ok()) return printed;
+    status = printed.status();
+    next_read_ms_ = 0;
+  } else if (state == client::SessionState::kConnected) {
+    if (MonotonicMs() >= next_read_ms_) status = StartReading();
+    if (reading_.valid()) return false;
   } else if (state != client::SessionState::kConnecting) {
-    if (absl::Status opened = ReplaceSession(); !opened.ok()) printed = opened;
+    status = ReplaceSession();
   }
-  if (printed.ok() ? *printed : !IsWorthWaiting(printed.status()))
-    return printed;
+  if (!status.ok() && !IsWorthWaiting(status)) return status;
   // One read covers all events that have come.
   for (auto event = events_->Pop(timeout); event;
        event = events_->Pop(absl::ZeroDuration())) {
@@ -86,22 +96,36 @@ absl::Status ValueWatch::ReplaceSession() {
   return absl::OkStatus();
 }
 
-absl::StatusOr<bool> ValueWatch::ReadAndPrint() {
+// A silent member must not delay a signal, or the report of the outage.
+absl::Status ValueWatch::StartReading() {
   if (!watch_) {
     ASSIGN_OR_RETURN(
         watch_, session_->AddWatch(
                     path_, client::WatchKind::kPersistent,
                     [events = events_](auto& event) { events->Push(event); }));
   }
-  const absl::StatusOr<client::Data> data = session_->GetData(path_);
-  if (KindOf(data.status()) != "NoNode") RETURN_IF_ERROR(data.status());
   next_read_ms_ = MonotonicMs() + kReadAgainMs;
+  const auto answer =
+      std::make_shared<std::promise<absl::StatusOr<client::ReadResult>>>();
+  reading_ = answer->get_future();
+  session_->AsyncRead(client::GetData{path_},
+                      client::Consistency::kLinearizable,
+                      [answer](absl::StatusOr<client::ReadResult> read) {
+                        answer->set_value(std::move(read));
+                      });
+  return absl::OkStatus();
+}
+
+absl::StatusOr<bool> ValueWatch::Print(
+    const absl::StatusOr<client::ReadResult>& read) {
+  if (KindOf(read.status()) != "NoNode") RETURN_IF_ERROR(read.status());
+  const auto* data = read.ok() ? &std::get<client::Data>(*read) : nullptr;
   const int64_t zxid =
-      data.ok() ? static_cast<int64_t>(data->stat.mzxid) : kMissingZnode;
+      data != nullptr ? static_cast<int64_t>(data->stat.mzxid) : kMissingZnode;
   const std::optional<int64_t> before = std::exchange(printed_, zxid);
   if (before == zxid) return false;
   const Console& console = context_.console();
-  if (!data.ok()) {
+  if (data == nullptr) {
     console.Warn(absl::StrCat(Printable(path_),
                               before ? " was deleted" : " does not exist",
                               "; waiting for it to be created"));

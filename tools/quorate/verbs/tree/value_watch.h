@@ -36,13 +36,15 @@ class ValueWatch {
   using Opened = absl::StatusOr<std::unique_ptr<client::Session>>;
 
   absl::Status ReplaceSession();
-  absl::StatusOr<bool> ReadAndPrint();
+  absl::Status StartReading();
+  absl::StatusOr<bool> Print(const absl::StatusOr<client::ReadResult>& read);
 
   Context& context_;
   client::Session* session_;
   const std::string path_;
   std::unique_ptr<client::Session> own_session_;  // after the first expiry
   std::future<Opened> opening_;
+  std::future<absl::StatusOr<client::ReadResult>> reading_;
   const std::shared_ptr<EventQueue> events_ = std::make_shared<EventQueue>();
   std::optional<uint64_t> watch_;
   client::SessionState reported_state_ = client::SessionState::kConnected;
