@@ -150,12 +150,11 @@ class WorkerTest(unittest.TestCase):
         self.quorate(*self.process, "--", "/", code=2)
         self.quorate(*self.process, "--", code=2)
         self.quorate(*self.process, "--dlq", "spool", code=2)
-        self.quorate(*self.process,
-                     "--dlq-topic",
-                     self.topic,
-                     "--",
-                     "true",
-                     code=2)
+        broker = json.loads(
+            self.quorate("controller", "show", "--json").stdout)["asked"]
+        for own in (self.topic, f"{self.topic}@{broker}"):
+            self.quorate(*self.process, "--dlq-topic", own, "--", "true",
+                         code=2)
         self.send(b"a\n")
         (self.folder / "job").write_text("#!/no/such/interpreter\n")
         (self.folder / "job").chmod(0o755)

@@ -40,4 +40,22 @@ absl::StatusOr<std::shared_ptr<broker::TopicDlq>> OpenQueueTopic(
                                   std::move(queue.topic));
 }
 
+absl::Status CheckQueueIsNot(const Context& context,
+                             const std::string& dlq_topic,
+                             const std::string& topic,
+                             const std::string& ensemble_id) {
+  if (dlq_topic.substr(0, dlq_topic.find('@')) != topic)
+    return absl::OkStatus();
+  ASSIGN_OR_RETURN(const LetterQueue queue,
+                   ParseLetterQueue(context, dlq_topic));
+  ASSIGN_OR_RETURN(const auto admin,
+                   broker::Admin::Create(queue.client, context.timeout_ms()));
+  // The topic's own brokers have just answered, so silent ones are others.
+  const absl::StatusOr<broker::MetadataView> view = admin->Metadata();
+  if (!view.ok() || view->ensemble_id != ensemble_id) return absl::OkStatus();
+  return UsageError(
+      "--dlq-topic must name another topic, or a failed message would run for "
+      "ever");
+}
+
 }  // namespace quorate::tools

@@ -21,6 +21,13 @@ absl::StatusOr<std::shared_ptr<broker::TopicDlq>> OpenQueueTopic(
     const Context& context, const std::string& dlq_topic,
     const std::string& dlq);
 
+// Returns a Usage error if --dlq-topic names `topic` of that ensemble's
+// brokers.
+absl::Status CheckQueueIsNot(const Context& context,
+                             const std::string& dlq_topic,
+                             const std::string& topic,
+                             const std::string& ensemble_id);
+
 }  // namespace quorate::tools
 
 #endif  // QUORATE_TOOLS_QUORATE_VERBS_BROKER_QUEUE_TOPIC_H_
