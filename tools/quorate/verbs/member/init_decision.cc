@@ -195,7 +195,9 @@ InitDecision DecideWithEnsemble(const InitFacts& facts,
     const InitAnswer& member = idle != nullptr ? *idle : *roles.members.front();
     return KeepWaiting(
         absl::StrCat("ensemble ", FormatId(member.status->ensemble_id()),
-                     " exists, but does not serve at ", member.endpoint),
+                     facts.ordered ? " does not serve yet at "
+                                   : " exists, but does not serve at ",
+                     member.endpoint),
         "check its members with quorate status");
   }
   InitAnswers unknown = roles.missing;
