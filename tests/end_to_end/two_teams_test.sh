@@ -12,6 +12,7 @@ cd "${SCRATCH}"
 cluster_up "${QUORATE_DIR}" --tls --brokers 1 > /dev/null
 ln -s "${QUORATE_DIR}/tls" ca
 
+expect 0 "" create /earlier
 [[ "${recipe}" == *"acl set"* ]] || fail "the page has no recipe: ${recipe}"
 eval "${recipe}"
 
