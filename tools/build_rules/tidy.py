@@ -30,6 +30,7 @@ BOUNDARIES = sorted([
     "tests/compatibility/",
     "tests/compatibility/tls_program.cc",
     "tests/compatibility/user_program.cc",
+    "tests/simulation/holders/",
     "tests/simulation/member/",
     "tools/drill/",
     "tools/kubernetes/",
