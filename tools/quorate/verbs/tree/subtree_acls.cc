@@ -116,6 +116,27 @@ absl::StatusOr<std::string> CheckAclsBelow(const Pipeline& pipeline,
   return first_hidden;
 }
 
+// Returns `refuse(why)` if a client could keep a permission below `path` that
+// `change` takes away, or if the caller cannot check that.
+absl::Status RefuseKeptPermissions(
+    const Pipeline& pipeline, const std::string& path, const AclChange& change,
+    absl::FunctionRef<absl::Status(absl::string_view why)> refuse) {
+  if (!TakesAway(change)) return absl::OkStatus();
+  const auto check = [&](const std::string& below, const client::Acl& has) {
+    const auto user = FindKeptPermission(change, has);
+    if (!user) return absl::OkStatus();
+    return refuse(absl::StrCat(NameOfUser(*user), " could still ",
+                               FirstPermissionOf(*user), " ",
+                               Printable(below)));
+  };
+  ASSIGN_OR_RETURN(const std::string first_hidden,
+                   CheckAclsBelow(pipeline, path, check));
+  if (first_hidden.empty()) return absl::OkStatus();
+  return refuse(absl::StrCat(
+      "you may not list ", Printable(first_hidden),
+      ", where users could keep the permissions that this ACL takes away"));
+}
+
 // Replaces the ACLs of descendants, and remembers the first that it leaves out.
 class DescendantAclWriter {
  public:
@@ -248,26 +269,36 @@ class DescendantAclWriter {
 absl::Status CheckNoPermissionKeptBelow(const Pipeline& pipeline,
                                         const std::string& path,
                                         const AclChange& change) {
-  if (!TakesAway(change)) return absl::OkStatus();
-  const auto refuse = [](const std::string& why) {
-    return UsageError(absl::StrCat(
-        "nothing was changed, because ", why,
-        "; pass --recursive to set the ACL of all descendants too, or --only "
-        "to leave them as they are"));
-  };
-  const auto check = [&](const std::string& below, const client::Acl& has) {
-    const auto user = FindKeptPermission(change, has);
-    if (!user) return absl::OkStatus();
-    return refuse(absl::StrCat(NameOfUser(*user), " could still ",
-                               FirstPermissionOf(*user), " ",
-                               Printable(below)));
-  };
-  ASSIGN_OR_RETURN(const std::string first_hidden,
-                   CheckAclsBelow(pipeline, path, check));
-  if (first_hidden.empty()) return absl::OkStatus();
-  return refuse(absl::StrCat(
-      "you may not list ", Printable(first_hidden),
-      ", where users could keep the permissions that this ACL takes away"));
+  return RefuseKeptPermissions(
+      pipeline, path, change, [](absl::string_view why) {
+        return UsageError(absl::StrCat("nothing was changed, because ", why,
+                                       "; pass --recursive to set the ACL of "
+                                       "all descendants too, or --only "
+                                       "to leave them as they are"));
+      });
+}
+
+absl::Status CheckChildrenCreatedMeanwhile(const Pipeline& pipeline,
+                                           const std::string& path,
+                                           const AclChange& change,
+                                           const client::Stat& checked,
+                                           const client::Stat& written) {
+  if (written.pzxid == checked.pzxid || written.num_children == 0)
+    return absl::OkStatus();
+  const absl::Status found =
+      RefuseKeptPermissions(pipeline, path, change, [](absl::string_view why) {
+        return KindError(absl::StatusCode::kAborted, "SubtreeChanged",
+                         std::string(why));
+      });
+  if (found.ok()) return found;
+  return WithHint(
+      WithMessage(found,
+                  absl::StrCat(Printable(path),
+                               " has the new ACL, but a child that was "
+                               "created meanwhile may have the old one: ",
+                               found.message())),
+      "repeat the command with --recursive, as a user who may read and "
+      "administer the subtree");
 }
 
 absl::Status CheckNoPrivateOpenedBelow(const Pipeline& pipeline,

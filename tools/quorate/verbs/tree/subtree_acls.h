@@ -22,6 +22,15 @@ absl::Status CheckNoPermissionKeptBelow(const Pipeline& pipeline,
                                         const std::string& path,
                                         const AclChange& change);
 
+// Repeats that check after the change, if the children of `path` have changed
+// between its stats `checked` and `written`. A new child may have inherited the
+// old ACL. Returns SubtreeChanged in place of Usage.
+absl::Status CheckChildrenCreatedMeanwhile(const Pipeline& pipeline,
+                                           const std::string& path,
+                                           const AclChange& change,
+                                           const client::Stat& checked,
+                                           const client::Stat& written);
+
 // Returns Usage if `change` would give somebody a new permission on a
 // descendant whose ACL is not that of `path`, or if the caller may not list
 // `path`.

@@ -16,6 +16,7 @@
 namespace quorate::tools {
 namespace {
 
+using ::testing::AllOf;
 using ::testing::HasSubstr;
 
 class SubtreeAclsTest : public testing::Test {
@@ -58,6 +59,27 @@ TEST_F(SubtreeAclsTest, RefusesWhatItFindsOrCannotSeeBelow) {
   session_.Create("/t/a/b", ann_);
   EXPECT_THAT(Check(ann_), HasSubstr("you may not list /t/a,"));
   EXPECT_EQ(Check(open_), "OK") << "it takes nothing away";
+}
+
+TEST_F(SubtreeAclsTest, ReportsAChildThatInheritsTheOldAclAfterTheCheck) {
+  session_.SetAcl("/t/a", ann_);
+  const client::Stat checked = session_.GetAcl("/t")->stat;
+  const auto check_again = [&] {
+    const client::Stat written = *session_.Exists("/t");
+    return CheckChildrenCreatedMeanwhile(pipeline_, "/t", {team_, ann_},
+                                         checked, written)
+        .ToString();
+  };
+  session_.denied = {"ls /t"};
+  EXPECT_EQ(check_again(), "OK") << "the caller may shut itself out";
+  session_.Create("/t/private", ann_);
+  EXPECT_THAT(check_again(), HasSubstr("you may not list /t,"));
+  session_.denied = {};
+  EXPECT_EQ(check_again(), "OK");
+  session_.Create("/t/late", team_);
+  EXPECT_THAT(check_again(),
+              AllOf(HasSubstr("/t has the new ACL"),
+                    HasSubstr("sasl:bob could still write /t/late")));
 }
 
 TEST_F(SubtreeAclsTest, APrivateChildThatIsCreatedMeanwhileStaysPrivate) {
