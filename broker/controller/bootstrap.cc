@@ -109,13 +109,6 @@ absl::Status MakeZnodes(client::Session& session, const client::Acl& acl) {
   }
   const absl::Status made = session.Write(std::move(multi)).status();
   if (client::IsError(made, "NodeExists")) return CheckThere(session);
-  // A leader of release 0.22.0 refuses the ACL before it looks for the znode.
-  if (!acl.empty() && client::IsError(made, "InvalidACL")) {
-    if (session.Exists(kRootPath).ok()) return CheckThere(session);
-    return absl::FailedPreconditionError(
-        "the ensemble cannot reserve znodes for brokers and operators yet; "
-        "upgrade all of its members first");
-  }
   return made;
 }
 
