@@ -218,6 +218,21 @@ TEST_F(OnePartitionTest, ClosingCommitsAStartThatNoPollHasSeen) {
   EXPECT_EQ(cluster_.CommittedOffset("g", {"t", 0}), 10);
 }
 
+TEST_F(OnePartitionTest, AReaderBesideTheMembersOfItsGroupNeedsNoStart) {
+  cluster_.Inject(Method::kCommitOffsets,
+                  {.before = BrokerError(ErrorKind::kGroupNotEmpty, "in use")},
+                  [] { return true; });
+  ConsumerOptions options = Options(cluster_, "g");
+  options.fetch.reset = OffsetReset::kLatest;
+  options.auto_commit = false;
+  const auto consumer = Consumer::Create(options).value();
+  ASSERT_TRUE(consumer->Assign({{{"t", 0}, std::nullopt}}).ok());
+  PollUntilPlaced(*consumer, 1);
+  Produce(cluster_, 0, 1);
+  EXPECT_EQ(Read(*consumer, 1).size(), 1u);
+  EXPECT_EQ(consumer->Close(), absl::OkStatus());
+}
+
 TEST_F(OnePartitionTest, AMissingOffsetIsAnErrorUnlessToldOtherwise) {
   Produce(cluster_, 0, 10);
   cluster_.SetLogStart({"t", 0}, 4);
