@@ -230,7 +230,8 @@ TEST_F(OnePartitionTest, AReaderBesideTheMembersOfItsGroupNeedsNoStart) {
   PollUntilPlaced(*consumer, 1);
   Produce(cluster_, 0, 1);
   EXPECT_EQ(Read(*consumer, 1).size(), 1u);
-  EXPECT_EQ(consumer->Close(), absl::OkStatus());
+  ASSERT_TRUE(consumer->Assign({{{"t", 0}, std::nullopt}}).ok());
+  EXPECT_EQ(consumer->Close(), absl::OkStatus()) << "without another Poll()";
 }
 
 TEST_F(OnePartitionTest, AMissingOffsetIsAnErrorUnlessToldOtherwise) {
