@@ -78,7 +78,9 @@ void WarnOfRoles(const tree::Tree& tree, ExportReport& report) {
       "brokers lose those permissions. The znodes with such entries, ",
       count, " in all, are at and below: ", absl::StrJoin(tops, ", "),
       ". If the ensemble still serves, replace the entries first, with "
-      "`quorate acl set --recursive`. Otherwise start ZooKeeper with "
+      "`quorate acl set`: use --recursive where a whole subtree has one ACL, "
+      "and --only elsewhere. /broker needs a command of its own. Otherwise "
+      "start ZooKeeper with "
       "-Dzookeeper.DigestAuthenticationProvider.superDigest=USER:HASH, log in "
       "as that user, and replace them with `setAcl` in zkCli.sh"));
 }
