@@ -19,12 +19,19 @@ Restart RestartOnOrder(const StartPlan& started, const StopFacts& stop) {
   return restart;
 }
 
+// A new id is random, so the machine may have had it before.
+bool HasDrawnUsedId(const StartPlan& started, const StopFacts& stop) {
+  return started.step == StartStep::kTakeNewId && !stop.was_admitted &&
+         stop.refusal && stop.refusal->rule == consensus::Rule::kNoResurrection;
+}
+
 bool ContinuesUnderNewId(const StartPlan& started, const StopFacts& stop) {
   if (!stop.refusal) return false;
   const bool was_removed =
       stop.refusal->rule == consensus::Rule::kOrderlyExit ||
       stop.refusal->rule == consensus::Rule::kNoResurrection;
   return consensus::NeedsNewId(*stop.refusal) ||
+         HasDrawnUsedId(started, stop) ||
          (started.may_rejoin && (was_removed || stop.has_lost_writes));
 }
 
@@ -53,6 +60,8 @@ std::optional<Restart> PlanRestart(const StartPlan& started,
                      .seeds = started.options.seeds,
                      .ensemble = stop.ensemble_to_join,
                      .has_seen_quorum = stop.has_seen_quorum};
+  if (HasDrawnUsedId(started, stop))
+    restart.ensemble = started.options.ensemble_to_join;
   restart.seeds.insert(restart.seeds.end(), stop.members.begin(),
                        stop.members.end());
   return restart;

@@ -58,6 +58,17 @@ TEST(RestartPlanTest, EveryOtherRuleLeavesTheMemberStopped) {
   }
 }
 
+TEST(RestartPlanTest, DrawsAgainIfItsNewIdWasUsedBefore) {
+  const EnsembleId own = {1, 1};
+  StartPlan started = {.step = StartStep::kTakeNewId, .new_ids = 1};
+  started.options.ensemble_to_join = own;
+  StopFacts stop = {.refusal = RefusalBy(Rule::kNoResurrection)};
+  EXPECT_EQ(PlanRestart(started, stop),
+            (Restart{Restart::Step::kJoinUnderNewId, 2, {}, own}));
+  stop.was_admitted = true;
+  EXPECT_FALSE(PlanRestart(started, stop)) << "an operator has removed it";
+}
+
 TEST(RestartPlanTest, PassesOnWhatTheMemberHasLearnt) {
   using enum Restart::Step;
   const EnsembleId own = {1, 1};
