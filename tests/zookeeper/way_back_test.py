@@ -6,7 +6,9 @@ Usage: way_back_test.py QUORATE COORDD
 import json
 import logging
 import os
+import re
 import shutil
+import socket
 import subprocess
 import sys
 import tempfile
@@ -21,6 +23,21 @@ from servers import TIMEOUT_S, serves, wait_until
 
 QUORATE, COORDD = sys.argv[1:3]
 ALL = 1, 2, 3
+OFFSET = 5000
+
+
+def listens(port):
+    with socket.socket() as probe:
+        return probe.connect_ex(("127.0.0.1", port)) == 0
+
+
+def is_free(port):
+    try:
+        with socket.socket() as probe:
+            probe.bind(("127.0.0.1", port))
+    except OSError:
+        return False
+    return True
 
 
 class WayBackTest(unittest.TestCase):
@@ -121,11 +138,26 @@ class WayBackTest(unittest.TestCase):
         self.assertIn(reason, done.stderr)
 
     def rehearse(self):
+        def run(number):
+            return self.quorate("rehearse", number, f"--port-offset={OFFSET}")
+
         before = set(self.scratch.iterdir())
+        ports = [int(port) + OFFSET for port in re.findall(
+            r"server\.\d=127.0.0.1:(\d+)",
+            (self.scratch / "1/zoo.cfg").read_text())]
         with ThreadPoolExecutor(len(ALL)) as pool:
-            for report in pool.map(lambda number: self.quorate(
-                    "rehearse", number, "--port-offset=5000"), ALL):
-                self.assertIn("3 znodes equal", str(report["carried"]))
+            runs = [pool.submit(run, 1)]
+            wait_until(lambda: runs[0].done() or listens(ports[0]),
+                       "the first rehearsal listens")
+            # No rehearsal may draw another's port as a spare one.
+            free = [port for port in ports if is_free(port)]
+            runs += [pool.submit(run, number) for number in ALL[1:]]
+        # One failure fails the others too, so all are shown.
+        self.assertFalse("\n".join(
+            str(done.exception()) for done in runs if done.exception()))
+        self.assertEqual(free, [])
+        for done in runs:
+            self.assertIn("3 znodes equal", str(done.result()["carried"]))
         self.assertEqual(set(self.scratch.iterdir()), before)
         self.assertEqual(self.blocking_files(), [])
 

@@ -11,7 +11,7 @@
 
 namespace quorate::tools {
 
-// A port that nobody else can listen on as long as this lives. Movable.
+// A port that AnyFree() passes over as long as this lives. Movable.
 class HeldPort {
  public:
   uint16_t port() const { return port_; }
@@ -26,7 +26,8 @@ class HeldPort {
   // again. Local: there is none.
   static absl::StatusOr<HeldPort> AnyFree();
 
-  // Local: somebody listens on it.
+  // Local: somebody listens on it. A Listener can still open the held port,
+  // because both set SO_REUSEADDR.
   static absl::StatusOr<HeldPort> Hold(uint16_t port);
 
  private:

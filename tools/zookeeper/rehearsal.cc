@@ -49,13 +49,32 @@ void Override(Plan& plan, const std::string& name, const std::string& value) {
   plan.Set("", name, value);
 }
 
+// Keeps the members' ports from being drawn as spare ones. That includes the
+// other members, because they may rehearse on this machine too.
+std::vector<HeldPort> HoldMemberPorts(int32_t offset, const Plan& plan) {
+  std::vector<HeldPort> held;
+  for (const auto* members : {&plan.voters, &plan.learners}) {
+    for (const HostPort& member : *members) {
+      for (const int32_t shift : {offset, 2 * offset}) {
+        auto port = HeldPort::Hold(Shifted(member, shift).port);
+        if (port.ok()) held.push_back(*std::move(port));
+      }
+    }
+  }
+  return held;
+}
+
 // Clients and Prometheus must not find the copy, so their ports are local.
-absl::Status MoveToSparePorts(int32_t offset, Plan& trial) {
-  std::vector<HeldPort> held(3);
-  std::vector<HostPort> local;
-  for (HeldPort& port : held) {
-    ASSIGN_OR_RETURN(port, HeldPort::AnyFree());
-    local.push_back({"127.0.0.1", port.port()});
+// Adds those ports to `held`.
+absl::Status MoveToSparePorts(int32_t offset, Plan& trial,
+                              std::vector<HeldPort>& held) {
+  std::vector<HostPort> local(3);
+  for (HostPort& address : local) {
+    ASSIGN_OR_RETURN(HeldPort drawn, HeldPort::AnyFree());
+    address = {"127.0.0.1", drawn.port()};
+    // Unlike AnyFree(), Hold() lets coordd listen on the port.
+    drawn.Release();
+    ASSIGN_OR_RETURN(held.emplace_back(), HeldPort::Hold(address.port));
   }
   Override(trial, "metrics", local[0].ToString());
   Override(trial, "zookeeper-admin-listen", "off");
@@ -121,7 +140,9 @@ class Rehearsal {
     if (const auto live = Probe::OpenSession(LiveServer()))
       before = live->zxid();
     summary_before_ = ReadLiveSummary();
-    RETURN_IF_ERROR(MoveToSparePorts(options_.port_offset, trial_.plan()));
+    std::vector<HeldPort> held = HoldMemberPorts(options_.port_offset, plan_);
+    RETURN_IF_ERROR(
+        MoveToSparePorts(options_.port_offset, trial_.plan(), held));
     ASSIGN_OR_RETURN(member_, trial_.Start());
     ASSIGN_OR_RETURN(const bool serves,
                      Await("waiting for the members of all machines",
