@@ -150,7 +150,8 @@ class WayBackTest(unittest.TestCase):
             wait_until(lambda: runs[0].done() or listens(ports[0]),
                        "the first rehearsal listens")
             # No rehearsal may draw another's port as a spare one.
-            free = [port for port in ports if is_free(port)]
+            free = [port + shift for port in ports for shift in (0, OFFSET)
+                    if is_free(port + shift)]
             runs += [pool.submit(run, number) for number in ALL[1:]]
         # One failure fails the others too, so all are shown.
         self.assertFalse("\n".join(

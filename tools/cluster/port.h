@@ -26,8 +26,8 @@ class HeldPort {
   // again. Local: there is none.
   static absl::StatusOr<HeldPort> AnyFree();
 
-  // Local: somebody listens on it. A Listener can still open the held port,
-  // because both set SO_REUSEADDR.
+  // Holds `port`. A Listener can still open it, because both set SO_REUSEADDR.
+  // Returns a Local error if the port is taken.
   static absl::StatusOr<HeldPort> Hold(uint16_t port);
 
  private:

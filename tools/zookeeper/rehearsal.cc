@@ -57,6 +57,7 @@ std::vector<HeldPort> HoldMemberPorts(int32_t offset, const Plan& plan) {
     for (const HostPort& member : *members) {
       for (const int32_t shift : {offset, 2 * offset}) {
         auto port = HeldPort::Hold(Shifted(member, shift).port);
+        // Another member may listen there already.
         if (port.ok()) held.push_back(*std::move(port));
       }
     }
