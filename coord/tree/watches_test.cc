@@ -15,6 +15,7 @@
 #include "coord/base/seeded_random.h"
 #include "coord/tree/error.h"
 #include "gtest/gtest.h"
+#include "tests/support/rounds.h"
 #include "tests/support/test_seed.h"
 
 namespace quorate::tree {
@@ -268,7 +269,7 @@ TEST(WatchesTest, FiresAHundredThousandAtOnce) {
 
 // A visit to each idle watch for each event would take many minutes.
 TEST(WatchesTest, AnEventSkipsTheWatchesThatItDoesNotFire) {
-  constexpr int64_t kIdle = 200'000;
+  const int64_t count = Rounds(200'000);
   const struct {
     Kind idle;
     Kind fired;
@@ -281,12 +282,12 @@ TEST(WatchesTest, AnEventSkipsTheWatchesThatItDoesNotFire) {
   };
   for (const auto& each : cases) {
     Watches watches;
-    for (int64_t i = 1; i <= kIdle; ++i) watches.Add({i}, "/p", each.idle);
-    for (int64_t i = 1; i <= kIdle; ++i) {
-      watches.Add({kIdle / 2}, "/p", each.fired);
+    for (int64_t i = 1; i <= count; ++i) watches.Add({i}, "/p", each.idle);
+    for (int64_t i = 1; i <= count; ++i) {
+      watches.Add({count / 2}, "/p", each.fired);
       ASSERT_EQ(watches.Fire({&each.event, 1}).at(0).sessions.size(), 1u);
     }
-    EXPECT_EQ(watches.size(), size_t{kIdle});
+    EXPECT_EQ(watches.size(), static_cast<size_t>(count));
   }
 }
 

@@ -1,8 +1,8 @@
 // Lets a CPU-bound test run a sample of its rounds under a sanitizer.
 //
-// Use these functions only in a test that its BUILD file lists as `optimised`:
-// tools/test also runs those in full, without a sanitizer. .bazelrc sets the
-// size of the sample. To run all rounds under a sanitizer:
+// Use these functions only in a core test, or in one that its BUILD file lists
+// as `optimised`: tools/test also runs those in full, without a sanitizer.
+// .bazelrc sets the size of the sample. To run all rounds under a sanitizer:
 //
 //   bazel test --config=asan --test_env=QUORATE_ROUND_STRIDE=1 LABEL
 
