@@ -2,8 +2,8 @@
 
 Usage: tidy.py JOBS FILE...     from the root, after tools/compile_commands
 
-clang-tidy spends ten seconds on the libraries' headers, however short a file
-is. At most JOBS units are checked at once. The exit code is 1 if it finds
+clang-tidy spends 10 to 30 seconds on the libraries' headers, however short a
+file is. At most JOBS units are checked at once. The exit code is 1 if it finds
 something.
 """
 
@@ -19,7 +19,7 @@ import tempfile
 
 import combine
 
-FILES_PER_UNIT = 40
+FILES_PER_UNIT = 150
 # A new unit starts at each of these paths, because a name or a header there
 # clashes with one in the files that are sorted before it.
 BOUNDARIES = sorted([
@@ -30,6 +30,7 @@ BOUNDARIES = sorted([
     "tests/compatibility/",
     "tests/compatibility/tls_program.cc",
     "tests/compatibility/user_program.cc",
+    "tests/scenarios/",
     "tests/simulation/holders/",
     "tests/simulation/member/",
     "tools/drill/",
