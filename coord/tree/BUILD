@@ -14,6 +14,7 @@ folder_library(
     name = "tree",
     alone = ["txn/outstanding.cc"],
     apart = [GUARDED],
+    clang_level = 1,
     deps = ["//coord/base"],
 )
 
