@@ -7,8 +7,8 @@ The C++ rules take these arguments, and those of the native rule:
   level: the optimisation level, 0, 1 or 2. Lower levels compile faster. The
     linker may pick any library's copy of a template, so one library at level 0
     slows down the whole program.
-  clang_level: the level with --config=clang, which the sanitizers use. It is 0
-    unless the tests gain more time than the compiler loses.
+  clang_level: the level with --config=clang, which CI uses for the sanitizers.
+    It is 0 unless the tests gain more time than the compiler loses.
   grpc: whether to precompile the headers of gRPC and Protobuf too. This pays
     when many of the files include them.
   alone: files that are compiled by themselves, usually because a private name
