@@ -1,4 +1,4 @@
-# Sourced by the tests that paste the manual. Their reader has exported
+# Sourced by the tests that paste the manual. An operator has exported
 # QUORATE_ENDPOINTS and QUORATE_BROKERS for a real ensemble, for which a decoy
 # stands in. No page may connect to it, or leave a file in the checkout.
 # shellcheck shell=bash

@@ -50,6 +50,10 @@ if (($(grep --count '^ *quorate ' <<< "${commands}") < 20)); then
   echo "${page}: found only these commands: ${commands}" >&2
   exit 1
 fi
+# Recovery refers to Operating for the end of a practice.
+[[ "${page}" != */recovery.md ]] ||
+  commands+=$'\n'$(blocks sh <(sed -n '/^## End the practice/,$p' "${page%/*}/operations.md") |
+    grep --invert-match begin_practice)
 # "! COMMAND" marks a command that must fail, which bash -e does not enforce.
 commands=$(sed --regexp-extended \
   's/^ *! ([^#]*).*/if \1; then exit 1; fi/' <<< "${commands}")

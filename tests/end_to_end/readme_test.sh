@@ -26,7 +26,11 @@ ln -s "${PWD}/tests" "${scratch}/checkout/tests"
 cd "${scratch}/checkout"
 export QUORATE_HISTORY="${scratch}/history"
 output="${scratch}/output"
+# These pages are for newcomers. With a real ensemble's variables, their commands
+# are refused; see destination_test.sh.
 start_reader
+begin_practice() { unset QUORATE_DIR QUORATE_ENDPOINTS QUORATE_BROKERS; }
+begin_practice
 
 finish() {
   local code=$?
