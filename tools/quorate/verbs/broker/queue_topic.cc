@@ -40,6 +40,18 @@ absl::StatusOr<std::shared_ptr<broker::TopicDlq>> OpenQueueTopic(
                                   std::move(queue.topic));
 }
 
+absl::StatusOr<bool> ProbeQueueTopic(const Context& context,
+                                     const std::string& dlq_topic) {
+  ASSIGN_OR_RETURN(const LetterQueue queue,
+                   ParseLetterQueue(context, dlq_topic));
+  ASSIGN_OR_RETURN(const auto admin,
+                   broker::Admin::Create(queue.client, 3 * kQueueCheckMs));
+  const absl::StatusOr<broker::MetadataView> view = admin->Metadata();
+  if (view.ok() && view->is_confirmed)
+    RETURN_IF_ERROR(FindTopic(*view, queue.topic).status());
+  return view.ok();
+}
+
 absl::Status CheckQueueIsNot(const Context& context,
                              const std::string& dlq_topic,
                              const std::string& topic,

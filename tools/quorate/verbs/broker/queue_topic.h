@@ -21,6 +21,11 @@ absl::StatusOr<std::shared_ptr<broker::TopicDlq>> OpenQueueTopic(
     const Context& context, const std::string& dlq_topic,
     const std::string& dlq);
 
+// Returns whether the brokers of --dlq-topic answer, or NoTopic if they confirm
+// that the queue is missing.
+absl::StatusOr<bool> ProbeQueueTopic(const Context& context,
+                                     const std::string& dlq_topic);
+
 // Returns a Usage error if --dlq-topic names `topic` of that ensemble's
 // brokers.
 absl::Status CheckQueueIsNot(const Context& context,
