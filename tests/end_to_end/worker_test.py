@@ -134,6 +134,31 @@ class WorkerTest(unittest.TestCase):
             for name in (self.folder / "ids").read_text().split()
         ], [True, True, False, True])
 
+    def test_a_missing_queue_fails_at_the_start(self) -> None:
+        self.send(b"a\n")
+        done = self.work("cat", "--dlq-topic", "mistyped", code=1)
+        self.assertIn(b"NoTopic", done.stderr)
+        self.assertEqual(done.stdout, b"")
+
+    def test_a_new_database_is_refused_or_follows_the_group(self) -> None:
+        reset = ["group", "reset", self.topic, self.topic, "--to"]
+        self.send(b"a\n")
+        self.work("cat >> done")
+        # As after a crash, only the database knows that the job is finished.
+        self.quorate(*reset, "earliest")
+        self.work("cat >> done")
+        self.process[-1] = "new"
+        refusal = self.work("cat >> done", code=1).stderr.decode()
+        for way_on in ("--db", "--follow-group", " ".join(reset)):
+            self.assertIn(way_on, refusal)
+        self.work("cat >> done", "--follow-group")
+        self.send(b"skipped\n")
+        self.quorate(*reset, "latest")
+        self.send(b"b\n")
+        self.work("cat >> done", "--follow-group")
+        self.assertEqual((self.folder / "done").read_text(), "ab")
+        self.quorate(*self.process, "--follow-group", code=2)
+
     def test_without_a_queue(self) -> None:
         self.send(b"a\nb\n")
         stopped = self.work("kill -KILL $$", "--attempts", "1",
