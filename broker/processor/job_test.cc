@@ -5,6 +5,7 @@
 #include <atomic>
 #include <chrono>
 #include <cstdio>
+#include <filesystem>
 #include <functional>
 #include <future>
 #include <memory>
@@ -14,10 +15,12 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "broker/client/admin.h"
 #include "broker/client/clock.h"
 #include "broker/client/producer.h"
 #include "broker/client/testing/fake_cluster.h"
 #include "broker/dlq/spool.h"
+#include "broker/error/broker_error.h"
 #include "broker/processor/processor.h"
 #include "broker/processor/run.h"
 #include "coord/client/error.h"
@@ -62,7 +65,10 @@ class TestWorker : public JobHandler {
   }
 
   absl::Status RunUntil(const std::function<bool()>& is_done) {
-    RunOptions options = {.retry_ms = retry_ms, .jobs = this};
+    RunOptions options = {.retry_ms = retry_ms,
+                          .jobs = this,
+                          .follows_group = follows_group,
+                          .on_queue_outage = on_queue_outage};
     options.consumer.client = {.bootstrap = cluster_.Addresses()};
     options.consumer.topics = {"t"};
     options.consumer.session_timeout_ms = 2'000;
@@ -78,12 +84,19 @@ class TestWorker : public JobHandler {
   absl::Status Finish(int64_t jobs) {
     return RunUntil([&] { return stats().processed >= jobs; });
   }
+  absl::Status RunUntilCommitted(int32_t partition, int64_t offset) {
+    return RunUntil([&] {
+      return cluster_.CommittedOffset("g", {"t", partition}) == offset;
+    });
+  }
   const ProcessorStats& stats() const { return processor_->stats(); }
 
   std::function<absl::Status(const Job&)> work = [](const Job&) {
     return absl::OkStatus();
   };
   int64_t retry_ms = 1;
+  bool follows_group = false;
+  std::function<void(const absl::Status&)> on_queue_outage;
   Runs runs;
   std::atomic<bool> has_waited = false;
 
@@ -107,6 +120,12 @@ class JobTest : public testing::Test {
         .partition = partition,
         .record = {.value = value, .headers = {{"quorate-message-id", value}}}};
     ASSERT_TRUE(producer_->SendAndWait(message).ok());
+  }
+
+  ProcessorOptions WithOtherDatabase() const {
+    ProcessorOptions options = options_;
+    options.path += "-other";
+    return options;
   }
 
   FakeCluster cluster_{1};
@@ -185,6 +204,205 @@ TEST_F(JobTest, AJobOfAFrozenWorkerHoldsUpOnlyItsPartition) {
   };
   ASSERT_EQ(worker.Finish(4), absl::OkStatus());
   EXPECT_EQ(worker.runs, (Runs{"x1", "y1", "a1", "b1"}));
+}
+
+void ResetGroup(const FakeCluster& cluster, int64_t offset) {
+  const auto admin = *Admin::Create({.bootstrap = cluster.Addresses()}, 30'000);
+  ASSERT_EQ(
+      admin->CommitOffsets("g", {{{"t", 0}, offset}}, {}, /*rewind=*/true),
+      absl::OkStatus());
+}
+
+TEST_F(JobTest, AnotherDatabaseIsRefusedUntilTheGroupIsReset) {
+  for (const char* value : {"a", "b"}) Send(0, value);
+  ASSERT_EQ(TestWorker(cluster_, options_).Finish(2), absl::OkStatus());
+  TestWorker other(cluster_, WithOtherDatabase());
+  EXPECT_TRUE(client::IsError(other.Finish(1), kGroupIsAhead));
+  EXPECT_EQ(cluster_.CommittedOffset("g", {"t", 0}), 2);
+  ResetGroup(cluster_, 0);
+  ASSERT_EQ(other.Finish(2), absl::OkStatus());
+  EXPECT_EQ(other.runs, (Runs{"a1", "b1"}));
+}
+
+TEST_F(JobTest, WorkersThatFollowTheirGroupTakeTurns) {
+  for (const char* value : {"a", "b", "c", "d"}) Send(0, value);
+  TestWorker first(cluster_, options_);
+  TestWorker second(cluster_, WithOtherDatabase());
+  first.follows_group = second.follows_group = true;
+  ASSERT_EQ(first.Finish(1), absl::OkStatus());
+  ASSERT_EQ(second.Finish(1), absl::OkStatus());
+  ASSERT_EQ(first.Finish(2), absl::OkStatus());
+  second.follows_group = false;
+  EXPECT_TRUE(client::IsError(second.Finish(2), kGroupIsAhead));
+  EXPECT_EQ(first.runs, (Runs{"a1", "c1"}));
+  EXPECT_EQ(second.runs, Runs{"b1"});
+  EXPECT_EQ(cluster_.CommittedOffset("g", {"t", 0}), 3);
+}
+
+TEST_F(JobTest, AFollowerSkipsNothingInALogThatHasLostRecords) {
+  for (const char* value : {"a", "b"}) Send(0, value);
+  ASSERT_EQ(TestWorker(cluster_, options_).Finish(2), absl::OkStatus());
+  cluster_.ShortenLog({"t", 0}, 1);
+  for (const char* value : {"x", "y"}) Send(0, value);
+  TestWorker other(cluster_, WithOtherDatabase());
+  other.follows_group = true;
+  EXPECT_TRUE(Is(other.Finish(1), ErrorKind::kOffsetOutOfRange));
+}
+
+TEST_F(JobTest, TheGroupFollowsWhileOneJobWaitsAndAnotherRuns) {
+  options_.max_attempts = 1'000'000;
+  Send(0, "bad");
+  for (const char* value : {"a", "long"}) Send(1, value);
+  TestWorker worker(cluster_, options_);
+  worker.retry_ms = kMaxJobBackoffMs;
+  worker.work = [&](const Job& job) {
+    if (job.message_id == "long") {
+      EXPECT_TRUE(RepeatUntil(
+          [&] { return cluster_.CommittedOffset("g", {"t", 1}) == 1; },
+          job.keep_alive));
+    }
+    return job.message_id == "bad" ? JobError() : absl::OkStatus();
+  };
+  ASSERT_EQ(worker.RunUntilCommitted(1, 2), absl::OkStatus());
+  EXPECT_EQ(cluster_.CommittedOffset("g", {"t", 0}), -1);
+}
+
+TEST_F(JobTest, ACommitThatACrashHasPreventedNeedsNoFurtherJob) {
+  Send(0, "a");
+  TestWorker worker(cluster_, options_);
+  ASSERT_EQ(worker.Finish(1), absl::OkStatus());
+  ResetGroup(cluster_, 0);
+  ASSERT_EQ(worker.RunUntilCommitted(0, 1), absl::OkStatus());
+  EXPECT_EQ(worker.runs, Runs{"a1"});
+}
+
+TEST_F(JobTest, APositionInALogThatHasLostRecordsIsNotCommitted) {
+  Send(0, "a");
+  TestWorker worker(cluster_, options_);
+  ASSERT_EQ(worker.Finish(1), absl::OkStatus());
+  ResetGroup(cluster_, 0);
+  cluster_.ShortenLog({"t", 0}, 0);
+  Send(0, "x");
+  EXPECT_TRUE(Is(worker.Finish(2), ErrorKind::kOffsetOutOfRange));
+  EXPECT_EQ(cluster_.CommittedOffset("g", {"t", 0}), 0);
+}
+
+TEST_F(JobTest, RetentionNeitherMovesTheGroupNorCausesARefusal) {
+  for (const char* value : {"a", "b", "c"}) Send(0, value);
+  TestWorker worker(cluster_, options_);
+  ASSERT_EQ(worker.Finish(1), absl::OkStatus());
+  cluster_.SetLogStart({"t", 0}, 3);
+  Send(0, "d");
+  worker.work = [](const Job&) { return absl::NotFoundError("no program"); };
+  EXPECT_TRUE(absl::IsNotFound(worker.Finish(2)));
+  EXPECT_EQ(cluster_.CommittedOffset("g", {"t", 0}), 1);
+  // Release 0.24.0 committed the start of the log.
+  ResetGroup(cluster_, 3);
+  worker.work = [](const Job&) { return absl::OkStatus(); };
+  EXPECT_EQ(worker.RunUntilCommitted(0, 4), absl::OkStatus());
+}
+
+TEST_F(JobTest, ARecreatedTopicInheritsNoOffset) {
+  options_.max_attempts = 1;
+  for (const char* value : {"a", "last"}) Send(0, value);
+  TestWorker worker(cluster_, options_);
+  worker.work = [&](const Job& job) {
+    if (job.message_id == "a") return absl::OkStatus();
+    cluster_.RemoveTopic("t");
+    cluster_.AddTopic("t", 2);
+    const int listed = cluster_.Calls(FakeCluster::Method::kListOffsets);
+    cluster_.ForgetMembers("g");
+    // The worker asks where the new topic begins once it is assigned.
+    EXPECT_TRUE(RepeatUntil(
+        [&] {
+          return cluster_.Calls(FakeCluster::Method::kListOffsets) > listed &&
+                 cluster_.Members("g") == 1;
+        },
+        job.keep_alive));
+    return JobError();
+  };
+  EXPECT_TRUE(client::IsError(worker.Finish(2), kJobFailed));
+  EXPECT_EQ(cluster_.CommittedOffset("g", {"t", 0}), -1);
+}
+
+TEST_F(JobTest, TheOffsetOfAnAdoptedLogCausesNoRefusalAndSkipsNothing) {
+  for (const bool follows_group : {false, true}) {
+    options_ = WithOtherDatabase();
+    // Equal records in two fake clusters stand for an adopted log.
+    FakeCluster former(1);
+    FakeCluster adopted(1, "ensemble-id-0002");
+    const auto fill = [](FakeCluster& cluster, const Runs& values) {
+      cluster.AddTopic("t", 1);
+      const auto producer =
+          *Producer::Create({.client = {.bootstrap = cluster.Addresses()}});
+      for (const std::string& value : values) {
+        const Record record = {.timestamp_ms = 5,
+                               .value = value,
+                               .headers = {{"quorate-message-id", value}}};
+        ASSERT_TRUE(
+            producer->SendAndWait({.topic = "t", .record = record}).ok());
+      }
+    };
+    fill(former, {"a", "b", "c"});
+    ASSERT_EQ(TestWorker(former, options_).Finish(3), absl::OkStatus());
+    fill(adopted, {"a", "x"});
+    ResetGroup(adopted, 3);
+    TestWorker worker(adopted, options_);
+    worker.follows_group = follows_group;
+    EXPECT_EQ(worker.RunUntilCommitted(0, 2), absl::OkStatus());
+    EXPECT_EQ(worker.runs, Runs{"x1"});
+  }
+}
+
+TEST_F(JobTest, AnIdleWorkerLeavesCheckpointsToTheOneThatWrites) {
+  Send(0, "a");
+  ASSERT_EQ(TestWorker(cluster_, options_).Finish(1), absl::OkStatus());
+  TestWorker idle(cluster_, options_);
+  const auto writer = *IdempotentProcessor::Open(options_, nullptr);
+  const uintmax_t size = std::filesystem::file_size(options_.path);
+  ASSERT_EQ(writer->db().Execute("CREATE TABLE t AS SELECT zeroblob(100000)"),
+            absl::OkStatus());
+  int steps = 0;
+  ASSERT_EQ(idle.RunUntil([&] { return ++steps > 3; }), absl::OkStatus());
+  EXPECT_EQ(std::filesystem::file_size(options_.path), size);
+}
+
+TEST_F(JobTest, KeepingAliveTakesNoRecord) {
+  Send(0, "a");
+  const auto consumer =
+      *Consumer::Create({.client = {.bootstrap = cluster_.Addresses()},
+                         .group = "g",
+                         .topics = {"t"}});
+  ASSERT_TRUE(
+      RepeatUntil([&] { return consumer->HighWatermarks()[{"t", 0}] == 1; },
+                  [&] { consumer->KeepAlive(); }));
+  consumer->KeepAlive();
+  EXPECT_EQ(consumer->Poll(0)->size(), 1u);
+}
+
+class QueueWithOutage : public DeadLetterQueue {
+ public:
+  absl::Status Put(const std::vector<DeadLetter>&) override {
+    return is_down ? absl::UnavailableError("down") : absl::OkStatus();
+  }
+
+  bool is_down = true;
+};
+
+TEST_F(JobTest, AnOutageOfTheQueueNeitherEndsTheRunNorRepeatsTheJob) {
+  const auto queue = std::make_shared<QueueWithOutage>();
+  options_.dead_letters = queue;
+  options_.max_attempts = 1;
+  for (const char* value : {"bad", "good"}) Send(0, value);
+  TestWorker worker(cluster_, options_);
+  worker.work = [](const Job& job) {
+    return job.message_id == "bad" ? JobError() : absl::OkStatus();
+  };
+  int outages = 0;
+  worker.on_queue_outage = [&](const auto&) { queue->is_down = ++outages < 3; };
+  ASSERT_EQ(worker.Finish(1), absl::OkStatus());
+  EXPECT_EQ(worker.runs, (Runs{"bad1", "good1"}));
+  EXPECT_EQ(worker.stats().dead_lettered, 1);
 }
 
 }  // namespace
