@@ -14,6 +14,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "absl/strings/string_view.h"
+#include "tools/common/proc_stat.h"
 
 namespace quorate::tools {
 namespace {
@@ -39,16 +40,11 @@ std::optional<ProcessUsage> ParseUsage(absl::string_view stat,
                                        absl::string_view statm,
                                        int64_t ticks_per_second,
                                        int64_t page_bytes) {
-  // The program's name stands in parentheses and may hold anything. Behind it:
-  // state (0), ..., utime (11), stime (12).
-  const size_t name_end = stat.rfind(')');
-  if (name_end == absl::string_view::npos) return std::nullopt;
-  stat.remove_prefix(name_end + 1);
-  const std::optional<int64_t> user = FieldOf(stat, 11);
-  const std::optional<int64_t> system = FieldOf(stat, 12);
+  const std::optional<ProcStat> process = ParseProcStat(stat);
   const std::optional<int64_t> pages = FieldOf(statm, 1);
-  if (!user || !system || !pages) return std::nullopt;
-  return ProcessUsage{.cpu_seconds = static_cast<double>(*user + *system) /
+  if (!process || !pages) return std::nullopt;
+  const int64_t ticks = process->user_ticks + process->system_ticks;
+  return ProcessUsage{.cpu_seconds = static_cast<double>(ticks) /
                                      static_cast<double>(ticks_per_second),
                       .rss_bytes = *pages * page_bytes};
 }

@@ -10,7 +10,8 @@ namespace quorate::tools {
 namespace {
 
 constexpr char kStat[] =
-    "4711 (a (b) c) S 1 2 3 4 5 6 7 8 9 10 250 150 13 14 15 16 17 18 19 20";
+    "4711 (a (b) c) S 1 2 3 4 5 6 7 8 9 10 250 150 13 14 15 16 17 18 19 20 "
+    "21 22 23 24 25 26 27 28 29 30 31";
 
 TEST(ProcessUsageTest, ReadsWhatTheKernelWrites) {
   const std::optional<ProcessUsage> usage =

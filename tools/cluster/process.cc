@@ -29,10 +29,8 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
-#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "absl/strings/str_split.h"
 #include "absl/strings/string_view.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
@@ -41,6 +39,7 @@
 #include "tools/common/atomic_file.h"
 #include "tools/common/failure.h"
 #include "tools/common/fd.h"
+#include "tools/common/proc_stat.h"
 
 namespace quorate::tools {
 namespace {
@@ -51,19 +50,6 @@ std::string BootId() {
   const absl::StatusOr<std::string> text =
       ReadFile("/proc/sys/kernel/random/boot_id", kMaxProcBytes);
   return text.ok() ? std::string(absl::StripAsciiWhitespace(*text)) : "";
-}
-
-std::optional<ProcStat> StatOf(int pid) {
-  const absl::StatusOr<std::string> text =
-      ReadFile(absl::StrCat("/proc/", pid, "/stat"), kMaxProcBytes);
-  if (!text.ok()) return std::nullopt;
-  return ParseProcStat(*text);
-}
-
-// A process that lives on as we do not want to lose its exit code. Its first
-// thread may have ended while others still hold its files and ports.
-bool IsOver(const ProcStat& stat) {
-  return stat.state == 'X' || (stat.state == 'Z' && stat.threads <= 1);
 }
 
 // What happens in the child. Only what is safe after a fork of a program with
@@ -151,7 +137,7 @@ absl::StatusOr<Process> Release(const StartOptions& options, pid_t child,
     waitpid(child, nullptr, 0);
     return status;
   };
-  const std::optional<ProcStat> stat = StatOf(child);
+  const std::optional<ProcStat> stat = ReadProcStat(child);
   if (!stat) return give_up(LocalError("/proc does not show our child"));
   Process process{
       .pid = child, .start_ticks = stat->start_ticks, .boot_id = BootId()};
@@ -171,29 +157,10 @@ absl::StatusOr<Process> Release(const StartOptions& options, pid_t child,
 
 }  // namespace
 
-std::optional<ProcStat> ParseProcStat(absl::string_view text) {
-  // The second field is the name in brackets, which may hold anything.
-  const size_t bracket = text.rfind(") ");
-  if (bracket == absl::string_view::npos) return std::nullopt;
-  const std::vector<absl::string_view> fields =
-      absl::StrSplit(text.substr(bracket + 2), ' ');
-  // Fields 3 (state), 20 (threads) and 22 (start time), counted from 1.
-  constexpr size_t kThreadsField = 20 - 3;
-  constexpr size_t kStartField = 22 - 3;
-  ProcStat stat;
-  if (fields.size() <= kStartField || fields[0].size() != 1 ||
-      !absl::SimpleAtoi(fields[kThreadsField], &stat.threads) ||
-      !absl::SimpleAtoi(fields[kStartField], &stat.start_ticks)) {
-    return std::nullopt;
-  }
-  stat.state = fields[0][0];
-  return stat;
-}
-
 ProcessState StateOf(const Process& process) {
   if (process.pid <= 0) return ProcessState::kGone;
-  const std::optional<ProcStat> stat = StatOf(process.pid);
-  if (!stat || IsOver(*stat) || stat->start_ticks != process.start_ticks ||
+  const std::optional<ProcStat> stat = ReadProcStat(process.pid);
+  if (!stat || stat->HasEnded() || stat->start_ticks != process.start_ticks ||
       process.boot_id != BootId()) {
     return ProcessState::kGone;
   }
@@ -201,7 +168,7 @@ ProcessState StateOf(const Process& process) {
 }
 
 Process ProcessWithPid(int pid) {
-  const std::optional<ProcStat> stat = StatOf(pid);
+  const std::optional<ProcStat> stat = ReadProcStat(pid);
   if (!stat) return {};
   return {.pid = pid, .start_ticks = stat->start_ticks, .boot_id = BootId()};
 }

@@ -18,7 +18,6 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "absl/strings/string_view.h"
 #include "absl/time/time.h"
 
 namespace quorate::tools {
@@ -118,15 +117,6 @@ class ChildProcess {
   std::mutex mutex_;
   std::optional<int> exit_code_;  // the kernel reports it only once
 };
-
-// State letter, threads and start time in the text of /proc/PID/stat; nothing
-// if it is malformed.
-struct ProcStat {
-  char state = 0;
-  int threads = 0;
-  uint64_t start_ticks = 0;
-};
-std::optional<ProcStat> ParseProcStat(absl::string_view text);
 
 }  // namespace quorate::tools
 

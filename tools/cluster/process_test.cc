@@ -23,6 +23,7 @@
 #include "tools/common/atomic_file.h"
 #include "tools/common/exit_code.h"
 #include "tools/common/failure.h"
+#include "tools/common/proc_stat.h"
 
 namespace quorate::tools {
 namespace {
@@ -217,17 +218,6 @@ TEST(ProcessStateTest, IsNotGoneWithItsFirstThread) {
   close(go_on[1]);
   EXPECT_TRUE(WaitUntilGone(process, kLong));
   EXPECT_EQ(TakeExitCode(process), 7);
-}
-
-TEST(ProcStatTest, NamesMayHoldAnything) {
-  std::string text = "42 (a) b (c) T";
-  for (int field = 4; field <= 21; ++field) text += " 0";
-  const std::optional<ProcStat> stat = ParseProcStat(text + " 777 0");
-  ASSERT_TRUE(stat);
-  EXPECT_EQ(stat->state, 'T');
-  EXPECT_EQ(stat->start_ticks, 777u);
-  EXPECT_FALSE(ParseProcStat(text));
-  EXPECT_FALSE(ParseProcStat(""));
 }
 
 class ChildProcessTest : public ProcessTest {
