@@ -215,7 +215,7 @@ absl::Status ReplayVerdict(const broker::ReplayResult& result,
             result.first_failure.message()));
   }
   const bool wants_all = filter.topic.empty() && filter.group.empty() &&
-                         result.done < filter.limit;
+                         !filter.spool_id && result.done < filter.limit;
   if (waiting == 0 || !wants_all) return absl::OkStatus();
   return KindError(
       absl::StatusCode::kAborted, "NotDelivered",
@@ -224,8 +224,28 @@ absl::Status ReplayVerdict(const broker::ReplayResult& result,
           ". More arrived during this replay, or another replay is running"));
 }
 
+absl::StatusOr<LetterFilter> ReplayFilter(const Console& console,
+                                          LetterStore& store,
+                                          const DlqOptions& options) {
+  if (options.id.empty()) return options.filter;
+  if (options.spool.empty()) {
+    return UsageError(
+        "dead letters in a topic are replayed in order: omit the ID, and pass "
+        "--limit 1 to send only the next one");
+  }
+  if (!options.filter.topic.empty() || !options.filter.group.empty())
+    return UsageError(
+        "an ID selects one dead letter: omit --topic and --group");
+  ASSIGN_OR_RETURN(const StoredLetter stored, store.Get(options.id));
+  if (stored.done)
+    console.Warn("dead letter " + stored.id + " has been replayed already");
+  return LetterFilter{.spool_id = stored.spooled->id};
+}
+
 absl::Status RunReplay(Context& context, const DlqOptions& options) {
   ASSIGN_OR_RETURN(const auto store, Open(context, options));
+  ASSIGN_OR_RETURN(const LetterFilter filter,
+                   ReplayFilter(context.console(), *store, options));
   ASSIGN_OR_RETURN(broker::ClientOptions client,
                    BrokerClientOptions(context, context.options().brokers));
   ASSIGN_OR_RETURN(const auto producer,
@@ -247,7 +267,7 @@ absl::Status RunReplay(Context& context, const DlqOptions& options) {
           "a dead letter was not delivered, and will keep waiting: ",
           KindOf(cause), ": ", context.NamePinFile(cause).message()));
     };
-    result = store->Replay(*producer, options.filter, replay);
+    result = store->Replay(*producer, filter, replay);
   }
   if (!result.ok()) return result.status();
   ASSIGN_OR_RETURN(const LetterCounts counts, store->Count());
@@ -262,7 +282,7 @@ absl::Status RunReplay(Context& context, const DlqOptions& options) {
       absl::StrCat(result->done, " sent again, ", result->failed, " failed",
                    (result->stopped ? ", interrupted" : ""), "; ",
                    counts.waiting, " waiting"));
-  absl::Status verdict = ReplayVerdict(*result, options.filter, counts.waiting);
+  absl::Status verdict = ReplayVerdict(*result, filter, counts.waiting);
   if (options.to_topic.empty() &&
       broker::Is(result->first_failure, broker::ErrorKind::kBadRequest)) {
     return WithHint(verdict,
@@ -340,6 +360,9 @@ void AddDlqVerbs(CommandLine& line, Context& context) {
       "resend the waiting dead letters. Each is marked as done once "
       "acknowledged, so the command can be interrupted and run again. It exits "
       "with 0 only if none of them is left");
+  replay.OptionalPositional("ID", &options->id,
+                            "send only this dead letter of a spool, by the id "
+                            "that dlq list shows");
   AddStore(replay, *options);
   AddFilter(replay, *options);
   replay.Option("--limit", Number{&options->filter.limit, 1, kEndless}, "N",

@@ -37,9 +37,10 @@ struct LetterCounts {
 };
 
 struct LetterFilter {
-  bool done = false;       // also those that are done
-  std::string topic = {};  // empty: of all topics
-  std::string group = {};  // empty: of all
+  bool done = false;                     // also those that are done
+  std::string topic = {};                // empty: of all topics
+  std::string group = {};                // empty: of all
+  std::optional<int64_t> spool_id = {};  // only this dead letter of a spool
   int64_t limit = std::numeric_limits<int64_t>::max();
 };
 

@@ -16,6 +16,7 @@
 #include "absl/time/time.h"
 #include "broker/client/client_options.h"
 #include "broker/client/delivery.h"
+#include "broker/client/message_id.h"
 #include "broker/client/producer.h"
 #include "broker/client/producer_core.h"
 #include "broker/dlq/spool.h"
@@ -58,6 +59,7 @@ struct ProduceOptions {
   std::string topic;
   std::string file;
   std::string key_separator;
+  std::string id;
   std::optional<int64_t> partition;
   std::string dlq;
   std::string dlq_topic;
@@ -149,7 +151,7 @@ class Tally {
   Executor timer_{1};
 };
 
-broker::Message MessageOf(const ProduceOptions& options,
+broker::Message MessageOf(const ProduceOptions& options, int64_t line,
                           LineFormat::Parts parts) {
   broker::Message message = {.topic = options.topic};
   if (options.partition) {
@@ -157,6 +159,11 @@ broker::Message MessageOf(const ProduceOptions& options,
   }
   message.record.key = std::move(parts.key);
   message.record.value = std::move(parts.value);
+  if (!options.id.empty()) {
+    message.record.headers.push_back(
+        {.name = broker::kMessageIdHeader,
+         .value = absl::StrCat(options.id, "-", line)});
+  }
   return message;
 }
 
@@ -319,7 +326,7 @@ absl::Status Run(Context& context, const ProduceOptions& options) {
       if (!parts.ok()) break;
       ++read;
       const absl::Status sent =
-          producer->Send(MessageOf(options, *std::move(parts)),
+          producer->Send(MessageOf(options, read, *std::move(parts)),
                          [&tally, read](const broker::Delivery& delivery) {
                            tally.OnDelivery(read, delivery);
                          });
@@ -372,7 +379,13 @@ void AddProduceVerb(CommandLine& line, Context& context) {
               "a tab")
       .Option("--partition", Number{&options->partition, 0, 999}, "N",
               "send all messages to this partition (default: by the key's "
-              "hash, or round-robin)")
+              "hash; without keys, whole batches go to the partitions in turn, "
+              "so pass --batch-bytes 1 to spread a few jobs over all workers)")
+      .Option(
+          "--id", &options->id, "TEXT",
+          "give line N the message id TEXT-N, so that `quorate process` "
+          "skips it if it is sent again. Different input for the same topic "
+          "needs a different TEXT (default: a random one)")
       .Option("--dlq", &options->dlq, "SPOOL",
               "store undeliverable messages in this file as dead letters "
               "(default: they fail)")

@@ -35,7 +35,9 @@ StoredLetter Stored(broker::SpooledLetter spooled) {
 }
 
 broker::SpoolFilter FilterOf(const LetterFilter& filter) {
-  return {.limit = filter.limit,
+  return {.after_id = filter.spool_id.value_or(1) - 1,
+          .last_id = filter.spool_id.value_or(broker::SpoolFilter().last_id),
+          .limit = filter.limit,
           .done = filter.done,
           .topic = filter.topic,
           .group = filter.group};
