@@ -46,7 +46,8 @@ class JobHandler {
 
   virtual JobLocks& locks() = 0;
   // Only an error of the kind kJobFailed costs an attempt. Any other one ends
-  // RunProcessor(), which returns it unless it is Cancelled.
+  // RunProcessor(), which returns it unless it is Cancelled. A failure with the
+  // code InvalidArgument is the message's last attempt.
   virtual absl::Status Run(const Job& job) = 0;
   virtual void Report(const ConsumedRecord& record,
                       const JobOutcome& outcome) = 0;

@@ -46,7 +46,7 @@ absl::StatusOr<std::unique_ptr<JobLocks>> JobLocks::Open(
   std::error_code error;
   const std::string real = std::filesystem::weakly_canonical(database, error);
   const std::string path = (error ? database : real) + "-jobs";
-  const int fd = open(path.c_str(), O_RDWR | O_CREAT, 0640);
+  const int fd = open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0640);
   if (fd < 0) return LockFileError("cannot open " + path, errno);
   return std::unique_ptr<JobLocks>(
       new JobLocks(fd, HashBelow(kGroupRanges, group) * kBytesPerGroup));

@@ -1,8 +1,8 @@
 // JobLocks: keeps the workers of a group from running one message at once.
 //
 // Each message has a lock on one byte of an empty file beside the database.
-// Child processes inherit the file, so a killed worker's lock is released only
-// when they have ended too. Errors have the kind LocalFile. Not thread-safe.
+// A forked child shares the locks until it calls exec, so a guard can keep them
+// after its worker is killed. Errors have the kind LocalFile. Not thread-safe.
 
 #ifndef QUORATE_BROKER_PROCESSOR_JOB_LOCKS_H_
 #define QUORATE_BROKER_PROCESSOR_JOB_LOCKS_H_

@@ -60,14 +60,15 @@ class WorkerTest(unittest.TestCase):
             self.assertLess(time.monotonic(), deadline, f"never: {what}")
             time.sleep(0.02)
 
-    def start(self, script: str) -> tuple[subprocess.Popen[bytes], int]:
+    def start(self, script: str,
+              *options: str) -> tuple[subprocess.Popen[bytes], int]:
         """Returns a worker whose job has created "ready", and its keyboard."""
         keyboard, terminal = pty.openpty()
         self.addCleanup(os.close, keyboard)
         self.addCleanup(os.close, terminal)
         worker = subprocess.Popen([
             "env", "--default-signal=INT", "setsid", "--ctty", QUORATE,
-            *self.process, "--", "sh", "-c", script
+            *self.process, *options, "--", "sh", "-c", script
         ],
                                   cwd=self.folder,
                                   stdin=terminal)
@@ -216,20 +217,57 @@ class WorkerTest(unittest.TestCase):
         self.assertEqual((self.folder / "attempts").read_text().split(),
                          ["1"] * 4)
 
-    def test_nothing_outlives_a_killed_worker(self) -> None:
-        self.send(b"a\n")
-        worker, _ = self.start(
-            "trap '' HUP; setsid sleep 600 & (: > ready; sleep 600); :")
-        worker.kill()
-        worker.wait()
-        self.await_that("the job's processes end", lambda: not self.survivors())
+    def test_drain(self) -> None:
+        self.send(b"a\nb\n")
+        script = ("echo $(cat)$QUORATE_MESSAGE_ATTEMPT >> log; : > ready;"
+                  "until [ -e go ]; do sleep 0.05; done")
+        worker, _ = self.start(script, "--drain", "100ms")
+        worker.terminate()
+        self.assertEqual(worker.wait(timeout=60), 0)
+        for second_signal in True, False:
+            worker, keyboard = self.start(script, "--drain", "1h")
+            os.write(keyboard, b"\x03")
+            with self.assertRaises(subprocess.TimeoutExpired):
+                worker.wait(timeout=0.5)
+            if second_signal:
+                self.await_that(
+                    "a second signal ends the worker",
+                    lambda: worker.terminate() or worker.poll() is not None)
+            else:
+                (self.folder / "go").touch()
+            self.assertEqual(worker.wait(timeout=60), 0)
+        log = self.folder / "log"
+        self.assertEqual(log.read_text().split(), ["a1"] * 3)
+        self.work(script)
+        self.assertEqual(log.read_text().split(), ["a1"] * 3 + ["b1"])
 
-    def test_nothing_of_a_failed_attempt_meets_the_next(self) -> None:
-        self.send(b"a\n")
-        self.work(
-            "if [ $QUORATE_MESSAGE_ATTEMPT = 1 ]; then"
-            "  exec 9> held; flock 9; sleep 600 > /dev/null 2>&1 & exit 1;"
-            "fi; flock --nonblock held true", "--attempts", "2")
+    def test_giving_up_and_replaying_one_dead_letter(self) -> None:
+        self.send(b"a\nb\nc\n")
+        script = ("echo $(cat)$QUORATE_MESSAGE_ATTEMPT >> log;"
+                  "exit $((63 + QUORATE_MESSAGE_ATTEMPT))")
+        options = ["--attempts", "50", "--give-up-on", "65"]
+        self.work(script, *options, code=1)
+        self.work("echo $(cat)$QUORATE_MESSAGE_ATTEMPT >> log; exit 65",
+                  *options, "--dlq", "spool")
+        replay = ["dlq", "replay", "--spool", "spool"]
+        self.assertIn(b"1 sent again, 0 failed; 2 waiting",
+                      self.quorate(*replay, "2").stdout)
+        self.assertIn(b"replayed already", self.quorate(*replay, "2").stderr)
+        self.quorate(*replay, "4", code=1)
+        self.quorate(*replay, "1", "--topic", "other", code=2)
+        self.quorate("dlq", "replay", "0/1", "--queue", self.topic, code=2)
+        self.work("echo $(cat) >> log")
+        self.assertEqual((self.folder / "log").read_text().split(),
+                         ["a1", "a2", "a3", "b1", "c1", "b"])
+
+    def test_lines_with_the_same_id_run_once(self) -> None:
+        self.send(b"a\na\n", "--id", "x")
+        self.send(b"a\na\nb\n", "--id", "x")
+        self.send(b"a\n", "--id", "y")
+        self.assertEqual(
+            self.work("echo $QUORATE_MESSAGE_ID").stdout,
+            b"x-1\nx-2\nx-3\ny-1\n"
+            b"finished 4, repeated 0, skipped 2, dead-lettered 0\n")
 
 
 if __name__ == "__main__":

@@ -13,19 +13,27 @@
 
 #include "absl/time/time.h"
 #include "coord/base/check.h"
+#include "coord/runtime/monotonic_clock.h"
 
 namespace quorate::tools {
 namespace {
 
+constexpr int64_t kSameSignalMs = 50;
+
 // Where the handler writes to; -1: nobody waits.
 std::atomic<int> write_end = -1;
 std::atomic<bool> has_come = false;
+std::atomic<int64_t> first_signal_ms = 0;
+std::atomic<bool> has_come_again = false;
 std::atomic<bool> came_from_keyboard = false;
 std::atomic<int> caught_signal = 0;
 
 void HandleSignal(int signal, siginfo_t* info, void* /*context*/) {
   if (signal == SIGINT && info->si_code == SI_KERNEL) came_from_keyboard = true;
   caught_signal = signal;
+  if (!has_come) first_signal_ms = MonotonicMs();
+  if (signal != SIGPIPE && MonotonicMs() - first_signal_ms >= kSameSignalMs)
+    has_come_again = true;
   has_come = true;
   const int error = errno;
   const int fd = write_end.load();
@@ -50,6 +58,7 @@ Interrupt::Interrupt() {
   read_end_ = ends[0];
   write_end = ends[1];
   has_come = false;
+  has_come_again = false;
   came_from_keyboard = false;
   struct sigaction action = {};
   action.sa_sigaction = HandleSignal;
@@ -70,6 +79,8 @@ Interrupt::~Interrupt() {
 }
 
 bool Interrupt::HasCome() const { return has_come; }
+
+bool Interrupt::HasComeAgain() const { return has_come_again; }
 
 bool Interrupt::CameFromKeyboard() const { return came_from_keyboard; }
 

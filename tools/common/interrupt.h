@@ -27,6 +27,10 @@ class Interrupt {
   int fd() const { return read_end_; }
   // On any thread, and without a call to the system.
   bool HasCome() const;
+  // Whether a second signal other than SIGPIPE has come. One that follows the
+  // first at once does not count, because `timeout` signals both its child and
+  // its process group.
+  bool HasComeAgain() const;
   // Whether Ctrl-C was typed. The terminal signals the whole process group
   // then.
   bool CameFromKeyboard() const;

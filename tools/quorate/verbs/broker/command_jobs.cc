@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <csignal>
 #include <cstdlib>
 #include <filesystem>
 #include <optional>
@@ -12,6 +13,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "coord/base/status_macros.h"
+#include "coord/runtime/monotonic_clock.h"
 #include "tools/common/failure.h"
 #include "tools/common/fd.h"
 #include "tools/common/pipe_reader.h"
@@ -23,7 +25,7 @@ namespace {
 constexpr absl::Duration kJobTick = absl::Milliseconds(100);
 // With this, a worker ends within the ten seconds of `docker stop`.
 constexpr absl::Duration kJobGrace = absl::Seconds(5);
-// A signal for the whole process group may reach the command before us.
+// systemd signals every process, and may reach the command before us.
 constexpr absl::Duration kSignalLag = absl::Milliseconds(20);
 // Linux's limit on one NAME=VALUE, including the zero at its end.
 constexpr size_t kMaxVariableBytes = 128 << 10;
@@ -95,41 +97,74 @@ GuardedCommand::Variables VariablesOf(const broker::Job& job,
 
 absl::Status CommandJobs::Prepare(const std::string& database,
                                   const std::string& group) {
-  RETURN_IF_ERROR(CheckProgramExists(command_.front()));
+  RETURN_IF_ERROR(CheckProgramExists(words_.front()));
   ASSIGN_OR_RETURN(locks_, broker::JobLocks::Open(database, group));
-  return guard_.Start();
+  // The guard inherits the locks.
+  return command_.Prepare(words_, GuardedCommand::Terminal::kNone);
+}
+
+bool CommandJobs::AwaitOwnEnd(const broker::Job& job) {
+  while (!command_.Await(kJobTick) && !interrupt_->HasCome()) job.keep_alive();
+  if (!policy_.drain) {
+    // After a signal, 0 may only mean that the command has cleaned up.
+    return !interrupt_->HasCome() &&
+           (command_.Poll() == 0 || !interrupt_->Wait(kSignalLag));
+  }
+  if (!command_.Poll()) {
+    console_.Remark(absl::StrCat(
+        "waiting up to ", absl::FormatDuration(*policy_.drain), " for ",
+        NameOfMessage(job.record), "; a second signal stops it"));
+  }
+  const int64_t start_ms = MonotonicMs();
+  while (!command_.Await(kJobTick)) {
+    if (interrupt_->HasComeAgain() ||
+        absl::Milliseconds(MonotonicMs() - start_ms) >= *policy_.drain) {
+      return false;
+    }
+    job.keep_alive();
+  }
+  return command_.Poll() != 128 + SIGTERM || !interrupt_->Wait(kSignalLag);
 }
 
 absl::Status CommandJobs::Run(const broker::Job& job) {
   if (interrupt_->HasCome()) return absl::CancelledError();
   ASSIGN_OR_RETURN(const Fd input, FileInMemory(job.record.record.value));
-  GuardedCommand::Variables variables = VariablesOf(job, console_);
-  const std::string mark = guard_.NextMark();
-  variables[OrphanGuard::kVariable] = mark;
-  auto command = GuardedCommand::Start(command_, variables, input.get());
-  if (!command.ok()) return UsageError(command.status().message());
+  const absl::Status started =
+      command_.Start(VariablesOf(job, console_), input.get());
+  RETURN_IF_ERROR(command_.CheckGuard());
+  if (!started.ok()) return UsageError(started.message());
   if (job.attempt > 1 && MoveTo(job.record, last_repeated_)) ++repeated_;
-  while (!command->Await(kJobTick) && !interrupt_->HasCome()) job.keep_alive();
-  const std::optional<int> code = command->Poll();
-  // After a signal, 0 may only mean that the command has cleaned up.
-  if (code == 0 && !interrupt_->HasCome()) return absl::OkStatus();
-  if (interrupt_->HasCome() || interrupt_->Wait(kSignalLag)) {
-    command->Stop(kJobGrace, interrupt_->CameFromKeyboard(),
-                  [] { return false; });
-    console_.Warn(absl::StrCat(NameOfMessage(job.record),
-                               " was interrupted, and will be run again"));
-    return absl::CancelledError();
+  if (!AwaitOwnEnd(job)) {
+    // A script may be about to report that its child was killed.
+    command_.Await(kSignalLag);
+    const bool needed_sigkill = command_.Stop(
+        kJobGrace, interrupt_->CameFromKeyboard(), [] { return false; });
+    // A SIGKILL that is not ours is a failure. systemd stops the worker when
+    // the kernel kills a job for its memory, and that job would return for
+    // ever.
+    if (needed_sigkill || command_.Poll() != 128 + SIGKILL) {
+      console_.Warn(absl::StrCat(NameOfMessage(job.record),
+                                 " was interrupted, and will be run again"));
+      return absl::CancelledError();
+    }
   }
+  RETURN_IF_ERROR(command_.CheckGuard());
+  const int code = *command_.Poll();
+  if (code == 0) return absl::OkStatus();
   // Its next attempt must not overlap with what is left of this one.
-  OrphanGuard::Kill(mark);
+  command_.KillLatestRun();
   // Otherwise `| head` would turn all remaining messages into dead letters.
   if (!IsStillRead(console_.out))
     return LocalError("the reader of standard output has exited");
+  if (command_.was_killed()) {
+    return KindError(
+        absl::StatusCode::kAborted, broker::kJobFailed,
+        absl::StrCat("the command was killed by signal ", code - 128));
+  }
   return KindError(
-      absl::StatusCode::kAborted, broker::kJobFailed,
-      command->was_killed()
-          ? absl::StrCat("the command was killed by signal ", *code - 128)
-          : absl::StrCat("the command exited with code ", *code));
+      code == policy_.give_up_code ? absl::StatusCode::kInvalidArgument
+                                   : absl::StatusCode::kAborted,
+      broker::kJobFailed, absl::StrCat("the command exited with code ", code));
 }
 
 void CommandJobs::Report(const broker::ConsumedRecord& record,

@@ -7,27 +7,37 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
+#include "absl/time/time.h"
 #include "broker/processor/job.h"
 #include "tools/common/console.h"
 #include "tools/common/interrupt.h"
-#include "tools/quorate/verbs/broker/orphan_guard.h"
+#include "tools/quorate/verbs/lock/guarded_command.h"
 
 namespace quorate::tools {
+
+struct JobPolicy {
+  // The exit code after which a message gets no further attempt.
+  std::optional<int64_t> give_up_code;
+  // How long the running job may go on after a signal.
+  std::optional<absl::Duration> drain;
+};
 
 class CommandJobs final : public broker::JobHandler {
  public:
   // `console` must outlive it. `queue` is the options by which `quorate dlq`
   // finds the dead letters.
   CommandJobs(const Console& console, std::vector<std::string> command,
-              std::string queue)
+              std::string queue, const JobPolicy& policy)
       : console_(console),
-        command_(std::move(command)),
-        queue_(std::move(queue)) {}
+        words_(std::move(command)),
+        queue_(std::move(queue)),
+        policy_(policy) {}
 
   // Call it before this process starts a thread. Usage: the command is missing.
   absl::Status Prepare(const std::string& database, const std::string& group);
@@ -42,11 +52,15 @@ class CommandJobs final : public broker::JobHandler {
               const broker::JobOutcome& outcome) override;
 
  private:
+  // Returns false if the job must be stopped, or a signal has ended it.
+  bool AwaitOwnEnd(const broker::Job& job);
+
   const Console& console_;
-  const std::vector<std::string> command_;
+  const std::vector<std::string> words_;
   const std::string queue_;
+  const JobPolicy policy_;
   std::unique_ptr<broker::JobLocks> locks_;
-  OrphanGuard guard_;
+  GuardedCommand command_;
   const Interrupt* interrupt_ = nullptr;
   int64_t repeated_ = 0;
   // The offsets of each partition's latest such messages.

@@ -1,0 +1,50 @@
+// The two processes between quorate and a user's command:
+//
+//   quorate -> guard -> launcher -> command
+//
+// Both are subreapers, so no process of a command can leave their descendants.
+// They block all signals, and keep the files that were open at the fork.
+//
+// The launcher starts one command for each request. If a command has left
+// processes, the next request goes to a new launcher, and the guard inherits
+// them. A launcher's descendants thus always belong to the latest command.
+//
+// The guard has its own session, so it survives a signal for quorate's process
+// group. It kills all its descendants when quorate or the launcher is killed.
+
+#ifndef QUORATE_TOOLS_QUORATE_VERBS_LOCK_GUARD_PROCESS_H_
+#define QUORATE_TOOLS_QUORATE_VERBS_LOCK_GUARD_PROCESS_H_
+
+#include <sys/types.h>
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace quorate::tools {
+
+struct GuardPlan {
+  std::vector<std::string> words;
+  bool has_own_session = false;  // of each command
+  int socket = -1;               // the launcher's end
+};
+
+struct Launch {
+  pid_t launcher = 0;
+  pid_t command = 0;
+  int error = 0;  // the errno of fork or exec
+};
+
+// Call it in a forked child of `parent`, which must have had a single thread.
+[[noreturn]] void RunGuard(pid_t parent, GuardPlan plan);
+
+// These use quorate's end of the socket, and return nullopt if the guard has
+// ended. Each entry of `environment` ends with a zero byte.
+std::optional<Launch> RequestLaunch(int socket, std::string environment,
+                                    int input_fd);
+// Waits for the end of a launched command, and returns its wait status.
+std::optional<int> ReceiveWaitStatus(int socket);
+
+}  // namespace quorate::tools
+
+#endif  // QUORATE_TOOLS_QUORATE_VERBS_LOCK_GUARD_PROCESS_H_
