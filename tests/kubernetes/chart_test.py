@@ -361,6 +361,27 @@ class HelmTest(ReleaseTest):
         writer.finish()
         observer.finish()
 
+    def test_the_policy_admits_only_the_namespace_and_the_listed_clients(self):
+        def covers(ports, port):
+            return ports["port"] <= port <= ports.get("endPort", ports["port"])
+
+        def sources_for(port):
+            rules = self.get("networkpolicy zk")["spec"]["ingress"]
+            return [source for rule in rules
+                    if any(covers(ports, port) for ports in rule["ports"])
+                    for source in rule.get("from", ["all"])]
+
+        self.deploy()
+        own = {"podSelector": {}}
+        for port in 2181, 2281:
+            self.assertEqual(sources_for(port), [own])
+        for port in 7401, 7402:
+            self.assertEqual(sources_for(port), ["all"])
+        other = {"ipBlock": {"cidr": "10.0.0.0/8"}}
+        self.deploy(networkPolicy={"clientsFrom": [other]})
+        self.assertEqual(sources_for(2181), [own, other])
+        self.assertNotIn(other, sources_for(7400))
+
     def test_members_of_0_3_0_must_stop_before_an_upgrade(self):
         self.deploy()
         self.await_voters(3)

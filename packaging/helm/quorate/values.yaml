@@ -58,14 +58,17 @@ service:
   grpc:
 
 # Lets only the release's own pods reach port 7400, where a caller without TLS
-# can copy all data. It opens all other ports, and policies add up, so disable
-# it if one of yours restricts these pods.
+# can copy all data, and only its namespace reach the clients' ports. Metrics and
+# probes stay open. Policies add up, so disable it if one of yours is stricter.
 networkPolicy:
   # The default is true without TLS, unless the Service has port 7400 and
   # grpcFrom is empty.
   enabled:
-  # Who else may reach the port, such as {podSelector: {matchLabels: {app: a}}}.
+  # Who else may reach port 7400, such as {podSelector: {matchLabels: {app: a}}}.
   grpcFrom: []
+  # Who else may reach the clients' ports, such as {namespaceSelector: {}} for
+  # all pods, or {ipBlock: {cidr: 10.0.0.0/8}} for clients outside the cluster.
+  clientsFrom: []
 
 # A ServiceMonitor and the alert rules, for the Prometheus operator.
 monitoring:

@@ -154,3 +154,12 @@ volumeMounts: {{- include "quorate.mounts" (list . "operator-tls") | nindent 2 }
   {{- get $upgraded "quorate/shares-nodes" -}}
 {{- end -}}
 {{- end }}
+
+{{- /* "true" if the release has a NetworkPolicy. */}}
+{{- define "quorate.hasPolicy" }}
+{{- $policy := .Values.networkPolicy | default dict }}
+{{- $grpc := (.Values.service | default dict).grpc }}
+{{- $isOffered := or $grpc (and (kindIs "invalid" $grpc) (include "quorate.upgraded" .)) }}
+{{- $isNeeded := and (not .Values.tls.memberSecret) (or $policy.grpcFrom (not $isOffered)) }}
+{{- if or $policy.enabled (and (kindIs "invalid" $policy.enabled) $isNeeded) }}true{{ end }}
+{{- end }}

@@ -1,8 +1,5 @@
 {{- $policy := .Values.networkPolicy | default dict }}
-{{- $grpc := (.Values.service | default dict).grpc }}
-{{- $isOffered := or $grpc (and (kindIs "invalid" $grpc) (include "quorate.upgraded" .)) }}
-{{- $isNeeded := and (not .Values.tls.memberSecret) (or $policy.grpcFrom (not $isOffered)) }}
-{{- if or $policy.enabled (and (kindIs "invalid" $policy.enabled) $isNeeded) }}
+{{- if include "quorate.hasPolicy" . }}
 # Without TLS, a caller on port 7400 can copy all data, whatever its ACLs.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -22,11 +19,16 @@ spec:
         {{- range $policy.grpcFrom }}
         - {{ toJson . }}
         {{- end }}
-    # All other ports stay open. Some network plugins ignore ranges.
+    # Metrics and probes.
+    - ports: [{port: 7401}, {port: 7402}]
+    # Clients. Some network plugins ignore ranges.
     - ports:
         - {port: 2181}
-        - {port: 7401}
-        - {port: 7402}
         - {port: 1, endPort: 7399}
         - {port: 7403, endPort: 65535}
+      from:
+        - podSelector: {}
+        {{- range $policy.clientsFrom }}
+        - {{ toJson . }}
+        {{- end }}
 {{- end }}
