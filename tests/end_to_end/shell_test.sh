@@ -195,6 +195,33 @@ quorate> \ncluster restart 1\r\nmember 1\n\nquorate> \nstat /one\r\npersistent' 
 echo "a call without a session succeeds after a clean restart of its member"
 INPUT=<(printf 'du /\ncluster restart 1\n%.0s' 1 2 3) expect 0 ZNODES
 
+echo "only the editor's thread can get the signal of a resized window"
+python3 -c '
+import os, pty, re, signal, sys
+from pathlib import Path
+signal.alarm(60)
+pid, terminal = pty.fork()
+if pid == 0:
+    os.execv(sys.argv[1], sys.argv[1:])
+def type_and_await(keys, text):
+    os.write(terminal, keys)
+    shown = b""
+    while not re.search(text, shown, re.S):
+        shown += os.read(terminal, 4096)
+type_and_await(b"", b"quorate> ")
+type_and_await(b"stat /\r", b"persistent.*quorate> ")
+others = [task for task in Path(f"/proc/{pid}/task").iterdir() if task.name != str(pid)]
+assert others
+for task in others:
+    try:
+        blocked = int(re.search(r"SigBlk:\s*(\w+)", (task / "status").read_text())[1], 16)
+    except OSError:
+        continue  # The thread has ended.
+    assert blocked >> signal.SIGWINCH - 1 & blocked >> signal.SIGCONT - 1 & 1, task
+for number in signal.SIGWINCH, signal.SIGSTOP, signal.SIGCONT:
+    os.kill(pid, number)
+type_and_await(b"tat /\x01s\r", b"persistent")' "${QUORATE}" || fail "the signals of the shell"
+
 echo "a closed standard input is an error"
 ! timeout 30 "${QUORATE}" set /one - <&- || fail "set has read a closed input"
 

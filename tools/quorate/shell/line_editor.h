@@ -1,6 +1,8 @@
 // LineEditor: lines typed at a terminal, with history and completion (libedit).
 //
-// At most one at a time, on the main thread.
+// At most one at a time, on the main thread. Create it before any other thread
+// starts, because it blocks SIGWINCH and SIGCONT for all of them. A child
+// process must unblock them.
 
 #ifndef QUORATE_TOOLS_QUORATE_SHELL_LINE_EDITOR_H_
 #define QUORATE_TOOLS_QUORATE_SHELL_LINE_EDITOR_H_

@@ -89,6 +89,9 @@ absl::Status RunAsChild(const std::vector<char*>& argv) {
   if (child < 0) return SystemError("cannot start quorate-drill", errno);
   if (child == 0) {
     prctl(PR_SET_PDEATHSIG, SIGKILL);
+    sigset_t none;
+    sigemptyset(&none);
+    sigprocmask(SIG_SETMASK, &none, nullptr);
     execv(argv[0], argv.data());
     _exit(127);
   }
