@@ -29,6 +29,9 @@ await_text plain.err '{"watching":"/config"}'
 expect 0 "" put /config first
 await_text json.out '"data":"first"'
 expect 0 first watch /config --values --count 1
+echo rate=5 | quorate create /line - > /dev/null
+quorate watch /line --values --count 1 | cmp - <(echo rate=5) ||
+  fail "a value that ends in a newline has got a second one"
 seq 200 | sed 's|^|set /config |' | quorate > /dev/null
 within 30 ends_on 200
 expect 0 "" delete /config

@@ -6,6 +6,7 @@
 #include <variant>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/strip.h"
 #include "coord/base/status_macros.h"
 #include "coord/runtime/monotonic_clock.h"
 #include "coord/runtime/thread_limit.h"
@@ -138,7 +139,7 @@ absl::StatusOr<bool> ValueWatch::Print(
                {"path", path_},
                {"zxid", FormatZxid(data->stat.mzxid)}};
   SetDataJson(data->data, json);
-  console.Print(json, data->data);
+  console.Print(json, absl::StripSuffix(data->data, "\n"));
   return true;
 }
 
