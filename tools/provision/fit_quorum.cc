@@ -51,7 +51,12 @@ std::vector<std::string> FitVoters(const coord::v1::MembersResponse& members) {
 
 absl::Status CheckFitQuorum(const coord::v1::MembersResponse& members) {
   if (HasReportedQuorum(members, IsFitVoter)) return absl::OkStatus();
-  std::string message = "the leader answers, but no quorum can store a write";
+  const bool only_lags = HasReportedQuorum(members, [](const MemberInfo& one) {
+    return IsFitVoter(one) || one.fitness() == MemberInfo::FITNESS_LAGGING;
+  });
+  std::string message =
+      only_lags ? "the leader answers, but too many voters lag behind it"
+                : "the leader answers, but no quorum can store a write";
   for (const MemberInfo& member : members.members()) {
     if (IsLearner(member) || IsFitVoter(member)) continue;
     Machine machine;

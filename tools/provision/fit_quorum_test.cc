@@ -61,5 +61,12 @@ TEST(FitQuorumTest, AStopMustNotDependOnAVoterWithABadCertificate) {
   EXPECT_TRUE(CheckCertificatesAllowStop(five, 2, answers).ok());
 }
 
+TEST(FitQuorumTest, VotersThatLagAreNotCalledUnableToStore) {
+  constexpr auto kLags = MemberInfo::FITNESS_LAGGING;
+  EXPECT_THAT(
+      std::string(CheckFitQuorum(ReportOf({kIsFit, kLags, kIsHung})).message()),
+      testing::HasSubstr("too many voters lag"));
+}
+
 }  // namespace
 }  // namespace quorate::tools

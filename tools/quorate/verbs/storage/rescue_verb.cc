@@ -299,8 +299,8 @@ void AddRescueVerb(CommandLine& line, Context& context) {
       .Option("--confirm", &options->confirm, "ENSEMBLE_ID",
               "confirm without a prompt: at least the first 8 characters of "
               "the old ensemble's id")
-      .Example("quorate rescue /var/lib/quorate --dry-run")
-      .Example("quorate rescue /var/lib/quorate")
+      .Example("quorate rescue /var/lib/quorate/coordd --dry-run")
+      .Example("quorate rescue /var/lib/quorate/coordd")
       .Example("quorate rescue --dir demo --member 3")
       .Example("quorate rescue copy --drill --address 127.0.0.1:7001")
       .Does([options, &context] { return Run(context, *options); });
