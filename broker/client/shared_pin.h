@@ -22,8 +22,10 @@ inline constexpr char kHowToPin[] =
 
 class SharedPin {
  public:
-  // Stores an ensemble's id. Returns it, or the one that was stored before.
-  using Store = std::function<std::string(const std::string& id)>;
+  // Stores an ensemble's id. Returns it, or the one that was stored before, or
+  // an error with which the clients then fail.
+  using Store =
+      std::function<absl::StatusOr<std::string>(const std::string& id)>;
 
   // `store` is called once, on the thread that pins an ensemble, before any
   // client uses the pin. It must not call this object.

@@ -61,7 +61,7 @@ absl::Status RunAdd(const ClusterContext& context, int64_t count) {
         absl::StrCat("member ", id, " runs at ", member.address,
                      " and was admitted as a learner; to promote it: quorate "
                      "member promote ",
-                     id, " --retry-for 1m"));
+                     id, " --retry-for 1m", context.console.destination_flags));
   }
   return absl::OkStatus();
 }

@@ -218,7 +218,8 @@ absl::StatusOr<std::string> CheckBrokerOptions(const ClusterContext& context,
   if (!options.flags.empty() && std::ranges::any_of(cluster.brokers, runs)) {
     return UsageError(
         "--brokerd-flag applies only while no broker runs; omit it, or run "
-        "quorate cluster down first");
+        "quorate cluster down" +
+        context.console.destination_flags + " first");
   }
   if (options.brokers.value_or(present) == 0) {
     if (!options.flags.empty()) {

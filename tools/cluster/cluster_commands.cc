@@ -259,7 +259,8 @@ void RemarkIfNoQuorum(const ClusterContext& context) {
   if (HasQuorum(*cluster, LookAtMembers(*cluster)).value_or(true)) return;
   context.console.Remark(
       "too few voters are running for a quorum, so the ensemble cannot serve; "
-      "start one with quorate cluster restart ID");
+      "start one with quorate cluster restart ID" +
+      context.console.destination_flags);
 }
 
 // A paused leader or controller answers nothing and has soon been replaced, so

@@ -317,8 +317,9 @@ absl::Status RunClusterStatus(const ClusterContext& context) {
   if (const Sides sides = ReadSides(context.directory, cluster);
       !sides.empty()) {
     console.Warn(absl::StrCat("the cluster is partitioned into ",
-                              DescribeSides(sides),
-                              "; quorate cluster heal restores the links"));
+                              DescribeSides(sides), "; quorate cluster heal",
+                              console.destination_flags,
+                              " restores the links"));
   }
   const std::string split = DescribeSplit(context.directory, cluster);
   return split.empty() ? absl::OkStatus() : LocalError(split);

@@ -403,7 +403,8 @@ absl::Status UpAgain(const ClusterContext& context,
   if (!ReadSides(directory, cluster.file()).empty()) {
     context.console.Warn(
         "the cluster is partitioned, so some members may not serve until you "
-        "run quorate cluster heal");
+        "run quorate cluster heal" +
+        context.console.destination_flags);
   }
   if (stopped.empty() && !retires && cluster.file().founded &&
       !BrokersAreMissing(cluster.file(), options.brokers)) {
@@ -490,7 +491,8 @@ absl::Status RunUp(const ClusterContext& context, const UpOptions& options) {
   if (!FindOrphans(context.directory).empty()) {
     context.console.Warn(absl::StrCat(
         "servers whose files were deleted from ", context.directory,
-        " are still running; quorate cluster down stops them too"));
+        " are still running; quorate cluster down",
+        context.console.destination_flags, " stops them too"));
   }
   if (!options.from_snapshot.empty()) {
     RETURN_IF_ERROR(ForgetHalfRestored(context.directory));

@@ -26,6 +26,11 @@ struct Console {
   bool json = false;
   bool out_is_terminal = false;
   bool err_is_terminal = false;
+  // No progress is shown, because `err` may be merged into binary data later.
+  bool is_quiet = false;
+  // Ends each command that is printed for the user to run, so that it goes
+  // where the running one went. It is empty, or begins with a space.
+  std::string destination_flags = {};
 
   // `text`, in `colour` if `out` is a terminal.
   std::string Paint(Colour colour, absl::string_view text) const;

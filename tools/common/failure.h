@@ -56,6 +56,10 @@ absl::Status WithChangeId(const absl::Status& status, uint64_t change_id);
 // The same error, with another hint than its kind has.
 absl::Status WithHint(const absl::Status& status, absl::string_view hint);
 
+// The same error, whose message or hint advises to run `command`.
+// PrintFailure() adds the console's destination flags to it.
+absl::Status AdvisingCommand(absl::Status status, absl::string_view command);
+
 // "in 7.2 s": rounded up, so that it is not too early.
 std::string FormatRetry(int64_t retry_after_ms);
 

@@ -1,5 +1,6 @@
 #include "tools/common/words.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <string>
 #include <utility>
@@ -10,6 +11,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
 #include "absl/strings/string_view.h"
 #include "coord/runtime/hex.h"
 #include "coord/runtime/utf8.h"
@@ -160,6 +162,15 @@ absl::StatusOr<std::vector<std::string>> SplitWords(
     absl::string_view line, std::vector<std::string>* warnings) {
   std::vector<std::string> ignored;
   return Splitter(line, warnings == nullptr ? ignored : *warnings).Run();
+}
+
+std::string QuoteWord(absl::string_view text) {
+  const auto is_plain = [](char c) {
+    return absl::ascii_isalnum(c) || absl::StrContains("%+,-./:=@_", c);
+  };
+  if (!text.empty() && std::ranges::all_of(text, is_plain))
+    return std::string(text);
+  return absl::StrCat("'", absl::StrReplaceAll(text, {{"'", "'\\''"}}), "'");
 }
 
 }  // namespace quorate::tools

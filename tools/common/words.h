@@ -20,6 +20,10 @@ namespace quorate::tools {
 absl::StatusOr<std::vector<std::string>> SplitWords(
     absl::string_view line, std::vector<std::string>* warnings = nullptr);
 
+// Returns `text` as one word of a command, for this splitter and for a POSIX
+// shell.
+std::string QuoteWord(absl::string_view text);
+
 }  // namespace quorate::tools
 
 #endif  // QUORATE_TOOLS_COMMON_WORDS_H_

@@ -46,6 +46,15 @@ TEST(WordsTest, WarnsWhereDataLosesCharacters) {
   }
 }
 
+TEST(WordsTest, AQuotedWordIsReadBack) {
+  EXPECT_EQ(QuoteWord("a.example:1,/b-c"), "a.example:1,/b-c");
+  EXPECT_EQ(QuoteWord("$(a)"), "'$(a)'");
+  for (const char* text : {"", "a b", "it's", "[::1]:7400", "#\\\""}) {
+    EXPECT_THAT(SplitWords(QuoteWord(text)).value(),
+                testing::ElementsAre(text));
+  }
+}
+
 TEST(WordsTest, Errors) {
   for (const char* bad :
        {"'a", "\"a", "a\\", "\"\\", "\"\\q\"", "\"\\x4\"", "\"\\xzz\""}) {

@@ -58,10 +58,14 @@ absl::StatusOr<TargetMember> ResolveMember(const DeclaredMember& declared,
                                            const Machine& member) {
   const std::string name = absl::StrCat("member ", member.id);
   if (member.address != declared.address) {
-    return UsageError(absl::StrCat(
-        name, " is declared at ", declared.address, " but has the address ",
-        member.address, "; run `quorate member update ", member.id, " ",
-        declared.address, "` if it has moved, or correct the declaration"));
+    const std::string command = absl::StrCat("quorate member update ",
+                                             member.id, " ", declared.address);
+    return AdvisingCommand(
+        UsageError(absl::StrCat(
+            name, " is declared at ", declared.address, " but has the address ",
+            member.address, "; run `", command,
+            "` if it has moved, or correct the declaration")),
+        command);
   }
   if (member.voter && !declared.voter) {
     return UsageError(absl::StrCat(
@@ -114,15 +118,18 @@ absl::Status CheckNewcomer(const DeclaredMember& declared,
   if (configuration.WasRemoved(id))
     return WasRemovedError(id, declared.address);
   if (const Member* holder = configuration.Find(id); holder != nullptr) {
+    const std::string command = absl::StrCat(
+        "quorate member update ", ToString(id), " ", declared.address);
     const std::string advice =
         holder->incarnation.value == status.incarnation()
-            ? absl::StrCat("if it has moved, run `quorate member update ",
-                           ToString(id), " ", declared.address, "`")
+            ? absl::StrCat("if it has moved, run `", command, "`")
             : "give the new member an id that was never used";
-    return RuleError(Rule::kNoResurrection,
-                     absl::StrCat(who, " has the id ", ToString(id),
-                                  ", which the member at ", holder->address,
-                                  " has; ", advice));
+    return AdvisingCommand(
+        RuleError(Rule::kNoResurrection,
+                  absl::StrCat(who, " has the id ", ToString(id),
+                               ", which the member at ", holder->address,
+                               " has; ", advice)),
+        command);
   }
   return absl::OkStatus();
 }
@@ -234,10 +241,10 @@ absl::Status KeepIfReturned(const Machine& machine, const Answers& answers,
       !(removed_by_this_run || (machine.rejoined && !machine.voter && runs))) {
     return absl::OkStatus();
   }
-  const std::string advice = absl::StrCat(
-      "the removed machine at ", machine.address,
-      " has joined again and must be stopped; then run `quorate member remove ",
-      machine.id, "`");
+  const std::string advice =
+      absl::StrCat("the removed machine at ", machine.address,
+                   " has joined again and must be stopped; then remove member ",
+                   machine.id, " with `quorate member remove`");
   if (machine.voter) return RuleError(Rule::kOrderlyExit, advice);
   target.push_back({.id = MemberId{machine.id},
                     .address = machine.address,

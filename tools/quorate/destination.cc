@@ -9,10 +9,13 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "coord/base/status_macros.h"
 #include "coord/runtime/host_port.h"
 #include "tools/cluster/cluster_file.h"
+#include "tools/common/atomic_file.h"
 #include "tools/common/failure.h"
+#include "tools/common/words.h"
 
 namespace quorate::tools {
 namespace {
@@ -37,15 +40,24 @@ absl::StatusOr<Addresses> ParseLists(const std::vector<std::string>& lists) {
   return all;
 }
 
-bool AreMembersOf(const std::vector<std::string>& lists,
-                  const std::string& directory) {
-  const absl::StatusOr<Addresses> endpoints = ParseLists(lists);
-  const absl::StatusOr<ClusterFile> cluster = LoadCluster(directory);
-  if (!endpoints.ok() || !cluster.ok()) return false;
-  return std::ranges::all_of(*endpoints, [&](const std::string& endpoint) {
-    return std::ranges::count(cluster->members, endpoint,
-                              &ClusterMember::address) > 0;
-  });
+template <typename Server>
+bool AreAmong(const Addresses& lists, const std::vector<Server>& servers) {
+  const absl::StatusOr<Addresses> addresses = ParseLists(lists);
+  return addresses.ok() &&
+         std::ranges::all_of(*addresses, [&](const std::string& address) {
+           return std::ranges::count(servers, address, &Server::address) > 0;
+         });
+}
+
+bool AreMembersIn(const Addresses& lists, const std::string& directory) {
+  return AreMembersOf(lists, LoadCluster(directory).value_or(ClusterFile()));
+}
+
+Setting SettingOf(const Destination& all, Setting flag, const char* variable,
+                  const std::optional<std::string>& value) {
+  if (!all.endpoints.empty() || !all.brokers.empty() || !all.directory.empty())
+    return flag;
+  return {variable, value.value_or(""), /*is_variable=*/true};
 }
 
 absl::StatusOr<Addresses> BrokersOf(const std::string& directory) {
@@ -61,6 +73,14 @@ absl::StatusOr<Addresses> BrokersOf(const std::string& directory) {
 
 }  // namespace
 
+bool AreMembersOf(const Addresses& lists, const ClusterFile& cluster) {
+  return AreAmong(lists, cluster.members);
+}
+
+bool AreBrokersOf(const Addresses& lists, const ClusterFile& cluster) {
+  return AreAmong(lists, cluster.brokers);
+}
+
 void Destination::ReadVariables() {
   endpoints_variable = Variable("QUORATE_ENDPOINTS");
   brokers_variable = Variable("QUORATE_BROKERS");
@@ -71,18 +91,33 @@ void Destination::ReadVariables() {
   tls_variables.roles = Variable("QUORATE_TLS_ROLES").value_or("");
 }
 
+Setting Destination::MembersSetting() const {
+  return SettingOf(*this, {"--endpoints", absl::StrJoin(endpoints, ",")},
+                   "QUORATE_ENDPOINTS", endpoints_variable);
+}
+
+Setting Destination::BrokersSetting() const {
+  return SettingOf(*this, {"--brokers", absl::StrJoin(brokers, ",")},
+                   "QUORATE_BROKERS", brokers_variable);
+}
+
+Setting Destination::DirectorySetting() const {
+  return SettingOf(*this, {"--dir", directory}, "QUORATE_DIR",
+                   directory_variable);
+}
+
+bool Destination::HasStaleDirectory() const {
+  const Setting local = DirectorySetting();
+  return local.IsSet() && local.is_variable &&
+         (MembersSetting().IsSet() || BrokersSetting().IsSet()) &&
+         !FileExists(ClusterFilePath(local.value));
+}
+
 std::string Destination::ClusterOfMembers() const {
   if (!endpoints.empty()) return "";
   if (!directory.empty()) return directory;
   if (!endpoints_variable.value_or("").empty()) return "";
   return directory_variable.value_or("");
-}
-
-std::string Destination::ClusterOfBrokers(const Addresses& flag) const {
-  const bool has_list =
-      !flag.empty() ||
-      (endpoints.empty() && !brokers_variable.value_or("").empty());
-  return directory.empty() && has_list ? "" : Directory().value_or("");
 }
 
 // An empty variable was meant to name something, so the default is not used.
@@ -107,14 +142,12 @@ absl::StatusOr<Addresses> Destination::Members() const {
 }
 
 absl::StatusOr<Addresses> Destination::Brokers(
-    const std::vector<std::string>& flag) const {
-  if (!flag.empty()) return ParseLists(flag);
-  const std::string list = brokers_variable.value_or("");
-  if (endpoints.empty() && directory.empty() && !list.empty()) {
-    return ParseLists({list});
-  }
-  const absl::StatusOr<std::string> local = Directory();
-  if (local.ok()) return BrokersOf(*local);
+    const std::vector<std::string>& lists) const {
+  if (!lists.empty()) return ParseLists(lists);
+  if (const Setting list = BrokersSetting(); list.IsSet())
+    return ParseLists({list.value});
+  if (DirectorySetting().IsSet() && !HasStaleDirectory() && Directory().ok())
+    return BrokersOf(DirectorySetting().value);
   if (!UsesDefault() || !brokers_variable) return Addresses();
   return UsageError(
       "no brokers given: QUORATE_BROKERS is empty; set it, or pass --brokers "
@@ -129,7 +162,7 @@ absl::StatusOr<std::string> Destination::Directory() const {
         "no cluster directory given; pass --dir DIR or set QUORATE_DIR. To "
         "create a cluster: quorate cluster up --dir DIR");
   }
-  if (endpoints.empty() || AreMembersOf(endpoints, local)) return local;
+  if (endpoints.empty() || AreMembersIn(endpoints, local)) return local;
   return UsageError(absl::StrCat(
       "this command acts on the local cluster in ", local,
       ", but --endpoints names other members; omit --endpoints, or pass the "
@@ -141,7 +174,7 @@ TlsFiles Destination::Tls() const {
   const absl::StatusOr<std::string> local = Directory();
   const std::string list = endpoints_variable.value_or("");
   if (local.ok() && (!endpoints.empty() || !ClusterOfMembers().empty() ||
-                     AreMembersOf({list}, *local))) {
+                     AreMembersIn({list}, *local))) {
     files = LoadCluster(*local, storage::Copies::kTakenForRescue)
                 .value_or(ClusterFile())
                 .tls;
@@ -153,18 +186,20 @@ TlsFiles Destination::Tls() const {
   return files;
 }
 
-std::string Destination::ConflictOfVariables() const {
-  const std::string list = endpoints_variable.value_or("");
-  const std::string local = directory_variable.value_or("");
-  if (!endpoints.empty() || !directory.empty() || list.empty() ||
-      local.empty() || AreMembersOf({list}, local)) {
-    return "";
-  }
-  return absl::StrCat(
-      "QUORATE_ENDPOINTS does not name members of the cluster in QUORATE_DIR (",
-      local,
-      "). Commands for members use the former, and commands for brokers and "
-      "local clusters the latter; unset one of them");
+std::string Destination::Flags() const {
+  std::string flags;
+  const auto add = [&flags](const char* flag, const std::string& value) {
+    if (!value.empty())
+      absl::StrAppend(&flags, " ", flag, " ", QuoteWord(value));
+  };
+  add("--dir", directory);
+  add("--endpoints", absl::StrJoin(endpoints, ","));
+  add("--brokers", absl::StrJoin(brokers, ","));
+  add("--pin-file", pin_file);
+  add("--tls-cert", tls.cert);
+  add("--tls-key", tls.key);
+  add("--tls-ca", tls.ca);
+  return flags;
 }
 
 }  // namespace quorate::tools

@@ -38,20 +38,26 @@ TEST_F(DestinationTest, OtherEndpointsNeverLeadToWhatAVariableNames) {
   EXPECT_THAT(named_.Brokers({"b:3"}).value(), ElementsAre("b:3"));
 }
 
-TEST_F(DestinationTest, EndpointsOfTheLocalClusterAreNoConflict) {
+TEST_F(DestinationTest, AFlagSwitchesTheLocalClustersBrokersOff) {
+  EXPECT_THAT(named_.Brokers({}).value(), ElementsAre("a:2"));
   named_.endpoints = {"a:1"};
   EXPECT_EQ(named_.Directory().value(), local_);
-  EXPECT_THAT(named_.Brokers({}).value(), ElementsAre("a:2"));
+  EXPECT_THAT(named_.Brokers({}).value(), ElementsAre());
 }
 
-TEST_F(DestinationTest, VariablesThatDisagreeAreReported) {
-  named_.endpoints_variable = "a:1";
-  EXPECT_EQ(named_.ConflictOfVariables(), "");
+TEST_F(DestinationTest, AVariableThatHoldsNoClusterNamesNothing) {
   named_.endpoints_variable = "b:1";
-  EXPECT_NE(named_.ConflictOfVariables(), "");
-  named_.directory = local_;
-  EXPECT_EQ(named_.ConflictOfVariables(), "");
-  EXPECT_THAT(named_.Members().value(), ElementsAre("a:1"));
+  EXPECT_FALSE(named_.HasStaleDirectory());
+  named_.directory_variable = local_ + "/gone";
+  EXPECT_TRUE(named_.HasStaleDirectory());
+  EXPECT_THAT(named_.Brokers({}).value(), ElementsAre());
+}
+
+TEST_F(DestinationTest, OnlyFlagsAreRepeated) {
+  EXPECT_EQ(named_.Flags(), "");
+  named_.endpoints = {"a:1", "b:1"};
+  named_.pin_file = "my pin";
+  EXPECT_EQ(named_.Flags(), " --endpoints a:1,b:1 --pin-file 'my pin'");
 }
 
 TEST_F(DestinationTest, TheDefaultIsUsedOnlyIfNothingIsSet) {

@@ -33,6 +33,10 @@ bool IsHex(absl::string_view text) {
   return text.find_first_not_of("0123456789abcdef") == absl::string_view::npos;
 }
 
+absl::StatusOr<LockFile> LockPin(const std::string& path) {
+  return LockFile::Lock(absl::StrCat(path, ".lock"), FileAccess::kShared);
+}
+
 }  // namespace
 
 std::string FormatPin(const client::Pin& pin) {
@@ -77,9 +81,7 @@ absl::StatusOr<client::Pin> LoadPin(const std::string& path) {
 
 absl::Status SavePin(const std::string& path, const client::Pin& pin) {
   if (pin.ensemble_id.empty()) return absl::OkStatus();
-  ASSIGN_OR_RETURN(
-      const LockFile lock,
-      LockFile::Lock(absl::StrCat(path, ".lock"), FileAccess::kShared));
+  ASSIGN_OR_RETURN(const LockFile lock, LockPin(path));
   ASSIGN_OR_RETURN(const client::Pin before, LoadPin(path));
   if (!before.ensemble_id.empty() && before.ensemble_id != pin.ensemble_id) {
     return PinnedError(absl::StrCat(
@@ -91,6 +93,12 @@ absl::Status SavePin(const std::string& path, const client::Pin& pin) {
   raised.highest_zxid = std::max(pin.highest_zxid, before.highest_zxid);
   if (raised == before) return absl::OkStatus();
   return WriteFileAtomically(path, FormatPin(raised), FileAccess::kShared);
+}
+
+absl::Status CheckCanSavePin(const std::string& path) {
+  if (path.empty()) return absl::OkStatus();
+  RETURN_IF_ERROR(LockPin(path).status());
+  return CheckCanWrite(path);
 }
 
 std::string SaveFirstPin(const Console& console, const std::string& path,

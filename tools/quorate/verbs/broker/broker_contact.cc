@@ -26,7 +26,6 @@
 #include "coord/client/error.h"
 #include "coord/client/session.h"
 #include "coord/runtime/command_line.h"
-#include "tools/cluster/cluster_ensembles.h"
 #include "tools/cluster/cluster_file.h"
 #include "tools/cluster/local_cluster.h"
 #include "tools/common/cancellation.h"
@@ -35,14 +34,12 @@
 #include "tools/common/failure.h"
 #include "tools/common/text.h"
 #include "tools/quorate/context.h"
+#include "tools/quorate/ensemble_evidence.h"
+#include "tools/quorate/one_ensemble.h"
 #include "tools/quorate/pin_file.h"
 
 namespace quorate::tools {
 namespace {
-
-// By default a dead controller is missed after 10 s (--session-timeout-ms of
-// brokerd), and only then is there another.
-constexpr absl::Duration kControllerPatience = absl::Seconds(30);
 
 // For each request of a search for brokers that is repeated if it fails.
 constexpr absl::Duration kSearchTimeout = absl::Seconds(2);
@@ -155,23 +152,71 @@ std::vector<std::string> SearchBrokers(const Context& context, Accept accept) {
   return brokers.value_or(std::vector<std::string>());
 }
 
-// Pins the ensemble of --dir, or else the first that the command's clients
-// find. The file is written at once, because a consumer may run until it is
-// killed.
-void PinFirstEnsemble(const Context& context,
-                      const std::vector<std::string>& lists,
-                      broker::ClientOptions& options) {
-  options.ensemble_id = EnsembleIn(context.options().ClusterOfBrokers(lists));
-  options.shared_pin = context.options().broker_pin;
-  if (context.options().pin_file.empty()) return;
-  const auto store = [&context](const std::string& id) {
-    return SaveFirstPin(context.console(), context.options().pin_file, id);
-  };
-  if (options.ensemble_id.empty()) {
-    options.shared_pin->SetStore(store);
-  } else {
-    options.ensemble_id = store(options.ensemble_id);
+// Clients retry a WrongEnsemble error, and record it in their dead letters.
+absl::Status AsWrongEnsemble(const absl::Status& refusal) {
+  return WithHint(
+      broker::BrokerError(broker::ErrorKind::kWrongEnsemble, refusal.message()),
+      "");
+}
+
+// Returns the function that accepts or refuses the ensemble of the brokers.
+// Members that are named beside them are first asked now, because silent ones
+// must not use up the timeout of a request.
+absl::StatusOr<broker::SharedPin::Store> NewPinStore(
+    const Context& context, EnsembleEvidence evidence) {
+  const GlobalOptions& named = context.options();
+  client::AdminOptions members = {
+      .endpoints = {}, .timeout_ms = client::kCensusWaitMs, .tls = named.Tls()};
+  const auto brokers = named.Brokers({});
+  if (brokers.ok() && !brokers->empty() && named.MembersSetting().IsSet() &&
+      !evidence.members_are_local) {
+    ASSIGN_OR_RETURN(members.endpoints, named.Members());
+    evidence.members = AskMembersForEnsemble(members, [](const auto& member) {
+      return !member.ensemble_id().empty();
+    });
   }
+  return [&context, members, evidence](
+             const std::string& id) mutable -> absl::StatusOr<std::string> {
+    const auto& first = evidence.members.ensemble_at;
+    const auto is_of_id = [&](const auto& one) { return one.second == id; };
+    if (!first.empty() && std::ranges::none_of(first, is_of_id)) {
+      evidence.members = AskMembersForEnsemble(
+          members,
+          [&](const auto& member) { return member.ensemble_id() == id; });
+      evidence.brokers = {.ensemble_at = {{"", id}}};
+      const auto found =
+          FindOneEnsemble(context.options(), ServerKind::kBrokers, evidence);
+      if (!found.ok()) return AsWrongEnsemble(found.status());
+    }
+    // It is written at once, because a consumer may run until it is killed.
+    const std::string& file = context.options().pin_file;
+    return file.empty() ? id : SaveFirstPin(context.console(), file, id);
+  };
+}
+
+// Pins the ensemble that a file names, or else the first that the command's
+// clients find. Fails with WrongEnsemble if the command's names disagree.
+absl::Status PreparePin(const Context& context, broker::ClientOptions probe) {
+  const GlobalOptions& named = context.options();
+  ASSIGN_OR_RETURN(EnsembleEvidence evidence, ReadEvidence(named));
+  // The pin would refuse them too, but could not say what to unset.
+  if (!evidence.directory.empty() && named.BrokersSetting().IsSet() &&
+      !evidence.brokers_are_local) {
+    ASSIGN_OR_RETURN(probe.bootstrap, named.Brokers({}));
+    probe.ensemble_id.clear();
+    probe.call_timeout_ms = client::kCensusWaitMs;
+    evidence.brokers =
+        AskBrokersForEnsemble(std::move(probe), evidence.directory);
+  }
+  const auto id = FindOneEnsemble(named, ServerKind::kBrokers, evidence);
+  if (id.ok()) {
+    ASSIGN_OR_RETURN(auto store, NewPinStore(context, std::move(evidence)));
+    named.broker_pin->SetStore(std::move(store));
+    named.broker_pin->Offer(*id);
+  } else {
+    named.broker_pin->Offer(AsWrongEnsemble(id.status()));
+  }
+  return named.broker_pin->Get().status();
 }
 
 }  // namespace
@@ -180,8 +225,8 @@ Verb AddBrokerCommand(Verb& group, Context& context, const std::string& name,
                       const std::string& help) {
   return group.AddVerb(name, help)
       .Option("--brokers", &context.options().brokers, "HOST:PORT,...",
-              "brokers to connect to (default: those of --dir, "
-              "QUORATE_BROKERS, or those registered with the ensemble)");
+              "brokers to connect to (default: QUORATE_BROKERS, those of the "
+              "local cluster, or those registered with the ensemble)");
 }
 
 void AddNamedBrokerCommand(Verb& group, Context& context,
@@ -250,8 +295,17 @@ absl::StatusOr<broker::ClientOptions> BrokerClientOptions(
     ASSIGN_OR_RETURN(client::Pin pin, LoadPin(context.options().pin_file));
     options.ensemble_id = std::move(pin.ensemble_id);
   }
-  if (options.ensemble_id.empty() && accept == Accept::kOneEnsemble) {
-    PinFirstEnsemble(context, lists, options);
+  if (accept == Accept::kOneEnsemble) {
+    if (!std::exchange(context.options().is_broker_pin_prepared, true)) {
+      const absl::Status prepared = PreparePin(context, options);
+      // A producer with a queue goes on, so that it keeps its lines.
+      if (if_none == IfNoBroker::kFail ||
+          !broker::Is(prepared, broker::ErrorKind::kWrongEnsemble)) {
+        RETURN_IF_ERROR(prepared);
+      }
+    }
+    options.shared_pin = context.options().broker_pin;
+    options.ensemble_id = options.shared_pin->Get().value_or("");
   }
   if (lists.empty()) {
     options.find_brokers = [&context, accept] {
@@ -284,9 +338,12 @@ absl::StatusOr<LetterQueue> ParseLetterQueue(const Context& context,
   }
   std::vector<std::string> brokers = context.options().brokers;
   if (at != std::string::npos) brokers = {text.substr(at + 1)};
-  ASSIGN_OR_RETURN(broker::ClientOptions client,
-                   BrokerClientOptions(context, brokers));
-  // The command's pin is about the other cluster.
+  ASSIGN_OR_RETURN(
+      broker::ClientOptions client,
+      BrokerClientOptions(context, brokers, IfNoBroker::kFail,
+                          at == std::string::npos ? Accept::kOneEnsemble
+                                                  : Accept::kAnyEnsemble));
+  // The command's names are about the other cluster.
   if (at != std::string::npos) {
     client.ensemble_id.clear();
     client.shared_pin = std::make_shared<broker::SharedPin>();
@@ -300,7 +357,7 @@ absl::StatusOr<std::unique_ptr<broker::Admin>> BrokerAdmin(
                    BrokerClientOptions(context, context.options().brokers));
   return broker::Admin::Create(
       std::move(options),
-      absl::ToInt64Milliseconds(context.timeout(kControllerPatience)));
+      absl::ToInt64Milliseconds(context.timeout(kControllerTimeout)));
 }
 
 absl::StatusOr<broker::MetadataView> NewestView(Context& context) {

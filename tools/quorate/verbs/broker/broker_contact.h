@@ -20,6 +20,10 @@
 
 namespace quorate::tools {
 
+// By default a dead controller is missed after 10 s (--session-timeout-ms of
+// brokerd), and only then is there another.
+inline constexpr absl::Duration kControllerTimeout = absl::Seconds(30);
+
 // Adds a command that takes --brokers, stored in context.options().
 Verb AddBrokerCommand(Verb& group, Context& context, const std::string& name,
                       const std::string& help);
@@ -57,7 +61,8 @@ absl::StatusOr<std::vector<std::string>> BrokersOfPinnedEnsemble(
 // With these endpoints, the pin that all clients of the command share, and
 // --timeout for each call. Errors as above, and Local. The client repeats the
 // lookup whenever no broker answers, so `context` must outlive it. A missing
-// --pin-file is written as soon as the ensemble is known.
+// --pin-file is written as soon as the ensemble is known. `lists` are those of
+// --brokers, unless `accept` allows any ensemble.
 absl::StatusOr<broker::ClientOptions> BrokerClientOptions(
     const Context& context, const std::vector<std::string>& lists,
     IfNoBroker if_none = IfNoBroker::kFail,

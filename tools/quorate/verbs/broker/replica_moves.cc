@@ -22,10 +22,14 @@ namespace {
 
 using broker::BrokerId;
 
-std::string ReassignCommand(const broker::TopicPartition& one, BrokerId from,
-                            BrokerId to) {
-  return absl::StrCat("quorate topic reassign ", one.topic, " --partition ",
-                      one.partition, " --from ", from, " --to ", to);
+absl::Status WithReassignHint(const absl::Status& refusal,
+                              const std::string& purpose,
+                              const broker::TopicPartition& one, BrokerId from,
+                              BrokerId to) {
+  const std::string command =
+      absl::StrCat("quorate topic reassign ", one.topic, " --partition ",
+                   one.partition, " --from ", from, " --to ", to);
+  return AdvisingCommand(WithHint(refusal, purpose + ": " + command), command);
 }
 
 absl::Status RefuseSecondReplica(const broker::ClusterImage& image,
@@ -37,8 +41,8 @@ absl::Status RefuseSecondReplica(const broker::ClusterImage& image,
   const std::vector<BrokerId> target = TargetReplicas(image, one);
   for (const auto& [id, info] : image.brokers) {
     if (absl::c_linear_search(target, id)) continue;
-    return WithHint(refusal, "move that partition to another broker: " +
-                                 ReassignCommand(one, from, id));
+    return WithReassignHint(refusal, "move that partition to another broker",
+                            one, from, id);
   }
   return WithHint(
       refusal,
@@ -55,12 +59,12 @@ absl::Status RefuseLeavingReplica(const broker::ClusterImage& image,
   const BrokerId least_useful = std::ranges::min(target, {}, [&](BrokerId id) {
     return std::pair(state.IsInSync(id), image.brokers.contains(id));
   });
-  return WithHint(
+  return WithReassignHint(
       UsageError(absl::StrCat(
           "nothing was moved: ", ToString(one), " is already leaving broker ",
           from, ", and its replicas will be ", absl::StrJoin(target, ","))),
-      absl::StrCat("to use broker ", to, " instead of broker ", least_useful,
-                   ": ", ReassignCommand(one, least_useful, to)));
+      absl::StrCat("to use broker ", to, " instead of broker ", least_useful),
+      one, least_useful, to);
 }
 
 }  // namespace

@@ -135,12 +135,13 @@ void PrintLearners(const Console& console, const MembersResponse& all) {
     if (member.can_replace() != 0) {
       table.Add({id, "in place of a silent voter", "now",
                  absl::StrCat("quorate member replace ", member.can_replace(),
-                              " --by ", id)});
+                              " --by ", id, console.destination_flags)});
       continue;
     }
     if (!member.has_promotion_refusal()) {
-      table.Add(
-          {id, "possible", "now", absl::StrCat("quorate member promote ", id)});
+      table.Add({id, "possible", "now",
+                 absl::StrCat("quorate member promote ", id,
+                              console.destination_flags)});
       continue;
     }
     const coord::v1::ErrorDetail& refusal = member.promotion_refusal();

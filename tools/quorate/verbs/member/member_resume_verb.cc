@@ -66,6 +66,7 @@ absl::Status RunResume(Context& context, bool rejoin) {
   const Console& console = context.console();
   const absl::Time ordered = absl::Now();
   const absl::Time deadline = ordered + context.timeout(kResumeTimeout);
+  RETURN_IF_ERROR(context.CheckMembers().status());
   ASSIGN_OR_RETURN(auto options, context.NewAdminOptions(kStatusTimeout));
   ASSIGN_OR_RETURN(options.endpoints, context.EndpointsWithoutRemoved());
   ASSIGN_OR_RETURN(const auto admin, client::AdminClient::Create(options));
