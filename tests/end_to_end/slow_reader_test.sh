@@ -50,7 +50,7 @@ export QUORATE_DIR="${SCRATCH}/idle"
 cluster_up "${QUORATE_DIR}" --members 1 > /dev/null
 quorate create /config - < numbers > /dev/null
 write_both snapshot save -
-grep --quiet ' \.\.\.$' said || fail "no progress was shown: $(< said)"
+equal "" "$(< said)" "the progress beside a snapshot"
 equal "$(wc --bytes < file)" "$(wc --bytes < piped)" "the size of the snapshot"
 expect 0 intact snapshot inspect piped
 quorate export / --snapshot file > file.json

@@ -68,12 +68,17 @@ restores nohup
 exits 0 on_terminal "nohup '${QUORATE}' snapshot save - > notice 2>&1" > /dev/null
 equal nohup: "$(head --bytes=6 notice)" "the start of the file"
 restores notice
-# A failure still says why, and separate streams still get the report.
+# A failure still says why. Only a terminal or --json gets the report, because
+# ssh may merge the streams later.
 exits 2 quorate snapshot save - --from nonsense > said 2>&1
 says said nonsense
 exits 2 quorate <<< "snapshot save - --from nonsense" > said 2>&1
 says said "line 1"
 exits 0 quorate snapshot save - > apart 2> said
+equal "" "$(< said)" "the report without a terminal"
+exits 0 quorate snapshot save - --json > apart 2> said
+says said '"verified":true'
+exits 0 on_terminal "'${QUORATE}' snapshot save - > apart" > said
 says said "is intact"
 
 # failing_close ARGUMENT...: runs quorate into `lost`. The first close of that
