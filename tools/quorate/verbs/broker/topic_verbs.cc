@@ -13,13 +13,18 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "broker/client/admin.h"
+#include "broker/error/broker_error.h"
 #include "broker/image/cluster_image.h"
 #include "broker/image/rules.h"
 #include "coord/base/status_macros.h"
 #include "coord/runtime/command_line.h"
 #include "coord/runtime/json.h"
+#include "tools/cluster/cluster_ensembles.h"
+#include "tools/cluster/cluster_file.h"
+#include "tools/common/cancellation.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
 #include "tools/common/table.h"
@@ -93,31 +98,62 @@ Json TopicJson(const std::string& name, const TopicState& topic) {
 // What a topic gets that does not say how many replicas it wants.
 constexpr size_t kDefaultReplicas = 3;
 
-// Brokers that there are, registered or not, as far as is known: those that may
-// be asked, and those that have replicas.
-size_t KnownBrokers(const Context& context, broker::Admin& admin) {
+// Counts the brokers that are registered, have replicas, or belong to the local
+// cluster. Addresses do not count, because they may be stale or aliases.
+size_t KnownBrokers(const Context& context, const broker::MetadataView& view) {
   std::set<broker::BrokerId> ids;
-  if (const auto view = admin.Metadata(); view.ok()) {
-    for (const auto& [id, info] : view->image.brokers) ids.insert(id);
-    for (const auto& [name, topic] : view->image.topics) {
-      for (const PartitionState& partition : topic.partitions) {
-        ids.insert(partition.replicas.begin(), partition.replicas.end());
-      }
+  for (const auto& [id, info] : view.image.brokers) ids.insert(id);
+  for (const auto& [name, topic] : view.image.topics) {
+    for (const PartitionState& partition : topic.partitions) {
+      ids.insert(partition.replicas.begin(), partition.replicas.end());
     }
   }
-  const auto endpoints = BrokerEndpoints(context, context.options().brokers);
-  return std::max(ids.size(), endpoints.ok() ? endpoints->size() : 0);
+  const std::string local = context.options().DirectorySetting().value;
+  if (EnsembleIn(local) != view.ensemble_id) return ids.size();
+  const ClusterFile cluster = LoadCluster(local).value_or(ClusterFile());
+  for (const ClusterBroker& one : cluster.brokers) {
+    if (one.formatted) ids.insert(one.id);
+  }
+  return ids.size();
 }
 
-// Nobody chose so few replicas, and they stay so few when all brokers are back.
-void WarnOfFewReplicas(const Console& console, const std::string& name,
-                       const broker::TopicConfig& config, size_t known) {
+// The controller must judge the factor, because a view may still show a broker
+// that has died.
+absl::StatusOr<TopicState> CreateWithDefaultReplicas(
+    const Context& context, broker::Admin& admin, const CreateOptions& options,
+    broker::TopicConfig config, Progress& progress) {
+  const absl::Time deadline = absl::Now() + context.timeout(kControllerTimeout);
+  while (true) {
+    ASSIGN_OR_RETURN(const broker::MetadataView view, admin.Metadata());
+    const size_t known = KnownBrokers(context, view);
+    // With 0, the controller uses all that have registered by then.
+    config.replication_factor =
+        known > 1 ? static_cast<int32_t>(std::min(known, kDefaultReplicas)) : 0;
+    auto topic = admin.CreateTopic(
+        options.name, static_cast<int32_t>(options.partitions), config);
+    if (!Is(topic.status(), broker::ErrorKind::kNotEnoughBrokers)) return topic;
+    if (absl::Now() >= deadline) {
+      return WithHint(
+          topic.status(),
+          "start the brokers that are down, or accept fewer replicas with "
+          "--replication-factor; their number can never be raised");
+    }
+    progress.Update("waiting for the brokers that are down");
+    RETURN_IF_ERROR(SleepUnlessCancelled(absl::Milliseconds(250)));
+  }
+}
+
+// A listed address may be that of a broker that has never registered.
+void WarnOfFewReplicas(const Context& context, const std::string& name,
+                       const broker::TopicConfig& config) {
+  const auto listed = context.options().Brokers({});
+  const size_t known = listed.ok() ? listed->size() : 0;
   const size_t wanted = std::min(known, kDefaultReplicas);
   const auto replicas = static_cast<size_t>(config.replication_factor);
   if (replicas >= wanted) return;
-  console.Remark(absl::StrCat(
-      "warning: only ", replicas, " of ", known, " brokers are registered, so ",
-      name, " has ", replicas, " instead of ", wanted, " replicas permanently",
+  context.console().Warn(absl::StrCat(
+      "only ", replicas, " of ", known, " brokers are registered, so ", name,
+      " has ", replicas, " instead of ", wanted, " replicas permanently",
       config.min_insync_replicas == config.replication_factor
           ? ", and rejects writes with acks=all while one of them is down"
           : "",
@@ -138,13 +174,18 @@ absl::Status RunCreate(Context& context, const CreateOptions& options) {
   config.segment_bytes = options.segment_bytes;
   config.max_batch_bytes = static_cast<int32_t>(options.max_batch_bytes);
   ASSIGN_OR_RETURN(const auto admin, BrokerAdmin(context));
-  ASSIGN_OR_RETURN(
-      const TopicState topic,
-      WithProgress(context.console(), "waiting for the controller", [&] {
-        return admin->CreateTopic(
-            options.name, static_cast<int32_t>(options.partitions), config);
-      }));
   const Console& console = context.console();
+  const auto create = [&] {
+    Progress progress(console, "waiting for the controller");
+    if (options.replication_factor == 0)
+      return CreateWithDefaultReplicas(context, *admin, options, config,
+                                       progress);
+    return admin->CreateTopic(options.name,
+                              static_cast<int32_t>(options.partitions), config);
+  };
+  ASSIGN_OR_RETURN(const TopicState topic, create());
+  if (options.replication_factor == 0)
+    WarnOfFewReplicas(context, options.name, topic.config);
   if (console.json) {
     console.Print(TopicJson(options.name, topic));
     return absl::OkStatus();
@@ -156,10 +197,6 @@ absl::Status RunCreate(Context& context, const CreateOptions& options) {
                                                        : " replicas each")
               << ", of which " << topic.config.min_insync_replicas
               << " must be in sync" << std::endl;
-  if (options.replication_factor == 0) {
-    WarnOfFewReplicas(console, options.name, topic.config,
-                      KnownBrokers(context, *admin));
-  }
   return absl::OkStatus();
 }
 
@@ -274,8 +311,8 @@ void AddCreate(Verb& group, Context& context) {
               "N", "number of partitions (default 1)")
       .Option("--replication-factor",
               Number{&options->replication_factor, 1, 100}, "N",
-              "replicas per partition (default 3, or the number of registered "
-              "brokers if that is lower)")
+              "replicas per partition (default 3, or the number of known "
+              "brokers if that is lower; it waits for those that are down)")
       .Option("--min-insync", Number{&options->min_insync, 1, 100}, "N",
               "replicas that must be in sync for acks=all (default 2, or the "
               "replication factor if that is lower)")
