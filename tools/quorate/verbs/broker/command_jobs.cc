@@ -181,7 +181,7 @@ void CommandJobs::Report(const broker::ConsumedRecord& record,
       outcome.kind == Kind::kRetry
           ? "; it will be repeated"
           : "; it is now a dead letter. To send it again: quorate dlq replay " +
-                queue_));
+                queue_ + console_.destination_flags));
 }
 
 }  // namespace quorate::tools

@@ -31,6 +31,7 @@
 #include "tools/common/interrupt.h"
 #include "tools/common/table.h"
 #include "tools/common/text.h"
+#include "tools/common/words.h"
 #include "tools/quorate/context.h"
 #include "tools/quorate/verbs/broker/broker_contact.h"
 #include "tools/quorate/verbs/broker/failed_lines.h"
@@ -174,8 +175,9 @@ std::string ProgressText(const broker::ProducerStats& stats) {
 }
 
 // The error that tells that not all was acknowledged.
-absl::Status Verdict(const ProduceOptions& options, int64_t dead,
-                     int64_t failed, const absl::Status& first_failure) {
+absl::Status Verdict(const Console& console, const ProduceOptions& options,
+                     int64_t dead, int64_t failed,
+                     const absl::Status& first_failure) {
   if (dead == 0 && failed == 0) return absl::OkStatus();
 
   std::string text;
@@ -191,8 +193,9 @@ absl::Status Verdict(const ProduceOptions& options, int64_t dead,
                     dead == 1 ? " message is a dead letter; to send it"
                               : " messages are dead letters; to send them",
                     " again: quorate dlq replay ",
-                    options.dlq.empty() ? "--queue " : "--spool ", options.dlq,
-                    options.dlq_topic);
+                    options.dlq.empty() ? "--queue " : "--spool ",
+                    QuoteWord(options.dlq + options.dlq_topic),
+                    console.destination_flags);
   }
   return KindError(absl::StatusCode::kAborted,
                    failed > 0 ? "NotDelivered" : "DeadLettered", text);
@@ -358,8 +361,8 @@ absl::Status Run(Context& context, const ProduceOptions& options) {
   PrintSummary(context.console(), stats, tally, read, interrupted);
   if (!input.ok()) return input;
   const absl::Status verdict =
-      Verdict(options, stats.dead_lettered, stats.failed + tally.refused(),
-              tally.first_failure());
+      Verdict(context.console(), options, stats.dead_lettered,
+              stats.failed + tally.refused(), tally.first_failure());
   return interrupted ? Interrupted(read, unsent, verdict) : verdict;
 }
 
