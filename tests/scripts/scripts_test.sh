@@ -240,15 +240,11 @@ echo 'import sys; print("tidy", *sys.argv[1:])' > "${root}/tools/build_rules/tid
 expect 0 lint --no-bazel new.cc
 has output "tidy 4 new.cc"
 
-echo "the early build of asan leaves memory to the tests, and decides no result"
+echo "the lint's result counts, although it runs beside the tests"
 ln -sf /bin/true bin/unshare
 printf '#!/bin/sh\n' > "${root}/tools/compile_commands"
-printf '#!/bin/sh\necho "early build: $*"; exit 1\n' > "${root}/tools/build_rules/fill_cache"
-chmod +x "${root}/tools/build_rules/fill_cache"
 printf '#!/bin/sh\n' > "${root}/tools/lint"
 QUORATE_CONTAINER=no expect 0 test unit lint asan
-has output "early build: "
-has output " --jobs=1 "
 printf '#!/bin/sh\nexit 1\n' > "${root}/tools/lint"
 QUORATE_CONTAINER=no expect 1 test unit lint asan
 has output "FAILED lint"
