@@ -108,6 +108,36 @@ TEST(RestartPromise, AMemberReportsTheTimeSinceItsLastStart) {
   EXPECT_EQ(effects.Sent<HeartbeatAck>().value().uptime_ms, 100);
 }
 
+TEST(RestartPromise, AHeartbeatEchoesTheLastAnswerOfItsReceiver) {
+  TestDriver leader = AsLeader();
+  // The second answer comes after a restart.
+  for (const int64_t uptime_ms : {5'000, 20}) {
+    HeartbeatAck answer = AnswerTo(leader);
+    answer.uptime_ms = uptime_ms;
+    leader.Receive(2, answer);
+    leader.Receive(3, answer);
+    leader.Tick(kDefaultHeartbeatMs);
+    EXPECT_EQ(leader.last_heartbeat().echoed_ms, uptime_ms);
+  }
+}
+
+TEST(RestartPromise, AnEchoFromBeforeTheRestartProvesNoContact) {
+  TestDriver member = AsFollower();
+  Elapse(member, 300);
+  member.Restart();
+  member.Tick(100);
+  // Returns the newest echo that the member trusts after this one, or -1.
+  const auto hear_echo = [&](int64_t echoed_ms) {
+    member.Receive(2,
+                   Heartbeat{.epoch = 2, .commit = {}, .echoed_ms = echoed_ms});
+    return member.state().As<Follower>()->echoed_ms.value_or(-1);
+  };
+  EXPECT_EQ(hear_echo(0), -1) << "the leader has no answer yet";
+  EXPECT_EQ(hear_echo(300), -1) << "a time from before the restart";
+  EXPECT_EQ(hear_echo(100), 100);
+  EXPECT_EQ(hear_echo(50), 100) << "a late heartbeat";
+}
+
 TEST(RestartPromise, NothingIsWrittenAfterTheStorageHasFailed) {
   TestDriver member = AsFollower();
   member.core().StorageFailed("test");
