@@ -50,9 +50,8 @@ class Trial {
  public:
   explicit Trial(uint64_t seed)
       : random_(seed),
-        knows_gaps_(random_.Chance(700'000)),
         weather_(Draw()),
-        cluster_(kBrokers, kPartitions, knows_gaps_, random_.Next()),
+        cluster_(kBrokers, kPartitions, random_.Next()),
         core_seed_(random_.Next()),
         core_(Limits(), "0123456789abcdef0123456789abcdef", true, core_seed_,
               0) {}
@@ -99,8 +98,7 @@ class Trial {
             .change_leader = upto(20'000),
             .fall_behind = upto(20'000),
             .make_again = upto(5'000),
-            // A former version takes them twice.
-            .hold = knows_gaps_ ? upto(200'000) : 0,
+            .hold = upto(200'000),
             .max_delay_ms = random_.Between(0, 300),
             .delivery_timeout_ms = random_.Between(100, 5'000)};
   }
@@ -280,7 +278,6 @@ class Trial {
   }
 
   SeededRandom random_;
-  const bool knows_gaps_;
   Weather weather_;
   ModelCluster cluster_;
   const uint64_t core_seed_;
@@ -559,6 +556,12 @@ TEST(ProducerCoreGapTest, WhatFollowsABatchThatWasGivenUpStaysTheSame) {
   EXPECT_EQ(second->checksum, first->checksum);
   EXPECT_FALSE(MayFollowGap(*first));
   EXPECT_TRUE(MayFollowGap(*second));
+  // A leader that refuses it even so takes it only under a new producer id.
+  EXPECT_FALSE(output.init_producer);
+  core.OnProduced(output.calls[0].id, absl::OkStatus(),
+                  {{.status = BrokerError(ErrorKind::kOutOfOrderSequence, "")}},
+                  1'500, 0);
+  EXPECT_TRUE(core.TakeOutput(1'500, 0).init_producer);
 }
 
 TEST(ProducerCoreStartTest, ProducersOfOneMessageUseAllPartitions) {

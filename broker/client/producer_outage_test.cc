@@ -105,8 +105,7 @@ class SteadyProducer {
   }
 
   const Outage outage_;
-  ModelCluster cluster_{/*brokers=*/1, /*partitions=*/1, /*knows_gaps=*/true,
-                        /*seed=*/1};
+  ModelCluster cluster_{/*brokers=*/1, /*partitions=*/1, /*seed=*/1};
   ProducerCore core_;
   ProducerHistory history_;
   std::multimap<int64_t, std::function<void()>> answers_;  // by arrival time

@@ -31,7 +31,7 @@ void SetMessageId(std::string id, Record& record) {
 
 Message MessageOf(const DeadLetter& letter, const std::string& to_topic) {
   Message message = {.topic = letter.topic, .record = letter.record};
-  // The present: by its own time, a broker of 0.22.0 might remove it at once.
+  // It gets the present time, or a reader that seeks by time could miss it.
   message.record.timestamp_ms = 0;
   const bool is_placed_by_key =
       std::erase_if(message.record.headers, [](const RecordHeader& header) {

@@ -7,7 +7,7 @@
 //
 // The mark stands in the field of the leader epoch, which a leader writes over
 // and the checksum leaves out. So it is the same batch with and without, also
-// for a leader that has it already. Former leaders do not look at it.
+// for a leader that has it already.
 
 #ifndef QUORATE_BROKER_RECORD_GAP_H_
 #define QUORATE_BROKER_RECORD_GAP_H_

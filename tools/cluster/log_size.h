@@ -1,8 +1,8 @@
 // The size of the log files in a local cluster.
 //
 // coordd allocates two files of 64 MiB, which is too much for a laptop. A new
-// cluster therefore saves a smaller size among its flags in cluster.json, where
-// older releases find it too. A size that the user sets always wins.
+// cluster therefore saves a smaller size among its flags in cluster.json, and
+// keeps it across restarts. A size that the user sets always wins.
 
 #ifndef QUORATE_TOOLS_CLUSTER_LOG_SIZE_H_
 #define QUORATE_TOOLS_CLUSTER_LOG_SIZE_H_

@@ -19,9 +19,8 @@
 #include "coord/base/check.h"
 
 namespace quorate::broker {
-ModelCluster::ModelCluster(int brokers, int partitions, bool knows_gaps,
-                           uint64_t seed)
-    : random_(seed), knows_gaps_(knows_gaps) {
+ModelCluster::ModelCluster(int brokers, int partitions, uint64_t seed)
+    : random_(seed) {
   image_.controller.controller_epoch = 1;
   image_.version = 1;
   for (BrokerId id = 1; id <= brokers; ++id) {
@@ -93,7 +92,6 @@ ProduceAnswer ModelCluster::Take(const std::string& address,
   PartitionLog& log = logs_.at(static_cast<size_t>(partition));
   absl::StatusOr<BatchHeader> header = VerifyBatch(*batch.bytes);
   QUORATE_CHECK(header.ok());
-  if (!knows_gaps_) header->leader_epoch = 0;
   const absl::StatusOr<std::optional<ProducerTable::Held>> held =
       log.producers.Check(*header);
   if (!held.ok()) return {.status = held.status()};

@@ -24,8 +24,7 @@ namespace quorate::broker {
 
 class ModelCluster {
  public:
-  // `knows_gaps`: not of a former version; see broker/record/gap.h.
-  ModelCluster(int brokers, int partitions, bool knows_gaps, uint64_t seed);
+  ModelCluster(int brokers, int partitions, uint64_t seed);
 
   std::shared_ptr<const ClusterImage> Image() const;
   // Another leader, or none; what the old one had not acknowledged is lost, or
@@ -57,7 +56,6 @@ class ModelCluster {
   };
 
   SeededRandom random_;
-  const bool knows_gaps_;
   ClusterImage image_;
   std::vector<PartitionLog> logs_;
   std::vector<TopicLogs> former_;
