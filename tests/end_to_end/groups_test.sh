@@ -114,4 +114,17 @@ equal 3 "$(< unread.code)" "the exit code without a start"
 await_text unread.out "skip records: wide/"
 kill -TERM "${ticker}"
 await_exit "${ticker}"
+
+# A member that has committed all starts remembers that after a rebalance, and
+# needs no broker to confirm it at its exit.
+expect 0 "" topic create pair --partitions 2 --replication-factor 1
+start pair.out consume pair --group pair --from latest --timeout 2s
+first=${pid}
+await 0 '"committed":0*"committed":0' group describe pair --json
+start other.out consume pair --group pair --from latest
+await 0 '"partitions":1}*"partitions":1}' group describe pair --json
+expect 0 "" cluster kill "broker-${leader}"
+kill -TERM "${first}"
+await_exit "${first}"
+equal 0 "${exit_code}" "the exit code without brokers ($(< pair.out))"
 report
