@@ -296,5 +296,25 @@ TEST(FlagsTest, FlagsFromAFile) {
   EXPECT_NE(bad.text.find("frobnicate"), std::string::npos) << bad.text;
 }
 
+TEST(FlagsTest, AContainerFoundsUnaskedOnlyIfItListsNoOtherServer) {
+  const std::string path =
+      std::string(std::getenv("TEST_TMPDIR")) + "/container.conf";
+  const auto awaits = [&](const char* text) {
+    std::ofstream(path) << text << "\n";
+    return Parse({"--config", path, "--dir=d", "--listen=a:1"})
+        .settings.value()
+        .replica.core.await_order;
+  };
+  EXPECT_TRUE(awaits("founders = \"1=a:1\""));
+  setenv("QUORATE_FOUND_IF_ALONE", "1", /*replace=*/1);
+  EXPECT_FALSE(awaits("founders = \"1=a:1\""));
+  EXPECT_FALSE(awaits("# join = b:1\nfounders = \"1=a:1\" # not 2=b:1"));
+  EXPECT_TRUE(awaits("founders = \"1=a:1 2=b:1\""));
+  EXPECT_TRUE(awaits("founders = [\"1=a:1\",\n  \"2=b:1\"]"));
+  EXPECT_TRUE(awaits("founders = \"1=a:1\"\njoin = \"b:1\""));
+  EXPECT_TRUE(awaits("founders = \"1=a:1\"\nawait-init"));
+  unsetenv("QUORATE_FOUND_IF_ALONE");
+}
+
 }  // namespace
 }  // namespace quorate::server
