@@ -34,7 +34,9 @@ constexpr std::array<Znode, 6> kZnodes = {{{kRootPath, kRootData},
                                            {kTopicsPath, ""},
                                            {kGroupsPath, ""}}};
 
-absl::Status CheckThere(client::Session& session) {
+}  // namespace
+
+absl::Status CheckZnodes(client::Session& session) {
   for (const Znode& znode : kZnodes) {
     const absl::StatusOr<client::Data> data = session.GetData(znode.path);
     if (client::IsError(data.status(), "NoNode")) {
@@ -48,8 +50,6 @@ absl::Status CheckThere(client::Session& session) {
   }
   return absl::OkStatus();
 }
-
-}  // namespace
 
 void ActAsBroker(const std::vector<client::Credential>& credentials,
                  client::SessionOptions& options) {
@@ -108,7 +108,7 @@ absl::Status MakeZnodes(client::Session& session, const client::Acl& acl) {
         client::Create{.path = znode.path, .data = znode.data, .acl = acl});
   }
   const absl::Status made = session.Write(std::move(multi)).status();
-  if (client::IsError(made, "NodeExists")) return CheckThere(session);
+  if (client::IsError(made, "NodeExists")) return CheckZnodes(session);
   return made;
 }
 
@@ -135,8 +135,13 @@ absl::Status MissingZnodeError(absl::string_view path,
       "expected the znodes of a cluster of brokers; found no ", path,
       " in ensemble ", absl::BytesToHexString(session.pin().ensemble_id),
       ", asked at ", session.endpoint(),
-      ". If this cluster is new, create them: brokerd --format --bootstrap. If "
-      "it is not, they were deleted, and cannot be recreated safely. Keep the "
+      ". First check --endpoints, which may lead to the wrong ensemble; if so, "
+      "format an empty directory at the right one. If the ensemble is right "
+      "and "
+      "this cluster is new, create the znodes: brokerd --format --bootstrap. "
+      "If "
+      "it is not new, they were deleted, and cannot be recreated safely. Keep "
+      "the "
       "brokers' directories, which still hold the records, and follow \"The "
       "brokers' znodes were deleted\" in docs/recovery.md. `quorate broker "
       "salvage` loses the groups' offsets and the topics' settings. A restore "

@@ -28,9 +28,12 @@ client::Acl AclByRoles();
 // Other errors: ask again.
 absl::Status CheckOwned(client::Session& session);
 
-// Makes all of them in one multi. OK also if they are there, by whomever they
-// were made. Blocks. FailedPrecondition: /broker is there in another format, or
-// one of the others is missing. An empty `acl` means the session's default.
+// FailedPrecondition: one of the znodes is missing, or /broker has another
+// format. Blocks.
+absl::Status CheckZnodes(client::Session& session);
+
+// Makes all of them in one multi, or checks them if one exists. Blocks. An
+// empty `acl` means the session's default.
 absl::Status MakeZnodes(client::Session& session, const client::Acl& acl = {});
 
 // Makes those that are missing, a missing controller epoch as zero, producer

@@ -23,8 +23,6 @@
 namespace quorate::broker {
 namespace {
 
-constexpr char kFileName[] = "logs";
-
 std::string Line(absl::string_view name, uint64_t topic_id) {
   const std::string text = absl::StrCat(name, " ", topic_id);
   return absl::StrCat(text, " ", storage::Checksum(text, 0));
@@ -65,7 +63,7 @@ absl::StatusOr<LogList> ReadLogList(storage::FileSystem& files,
                                     absl::string_view broker_directory) {
   ASSIGN_OR_RETURN(
       const std::string text,
-      ReadText(files, storage::JoinPath(broker_directory, kFileName)));
+      ReadText(files, storage::JoinPath(broker_directory, kLogListFile)));
   LogList logs;
   for (const absl::string_view line : absl::StrSplit(text, '\n')) {
     const std::vector<std::string> words = absl::StrSplit(line, ' ');
@@ -91,8 +89,8 @@ absl::Status WriteLogList(storage::FileSystem& files,
   for (const auto& [name, topic_id] : logs) {
     absl::StrAppend(&text, Line(name, topic_id), "\n");
   }
-  RETURN_IF_ERROR(
-      ReplaceFile(files, storage::JoinPath(broker_directory, kFileName), text));
+  RETURN_IF_ERROR(ReplaceFile(
+      files, storage::JoinPath(broker_directory, kLogListFile), text));
   return files.SyncDirectory(broker_directory);
 }
 

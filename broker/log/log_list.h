@@ -19,6 +19,8 @@
 
 namespace quorate::broker {
 
+inline constexpr char kLogListFile[] = "logs";
+
 // The topic id of each log, by the log's name.
 using LogList = std::map<std::string, uint64_t>;
 

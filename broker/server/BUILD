@@ -37,6 +37,7 @@ folder_library(
         "//coord/client",
         "//coord/runtime",
         "//coord/runtime:file_system",
+        "//coord/runtime:hex",
         "//coord/runtime:server_flags",
         "//coord/version",
         "//coord/runtime/http",

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "broker/image/znodes.h"
@@ -96,6 +97,28 @@ TEST_F(BrokerdStartTest, AnotherEnsembleIsRefused) {
   EXPECT_EQ(there->GetData(kControllerEpochPath)->data, "0");
   // The directory of one is not made that of the other.
   EXPECT_EQ(broker.Format(), 3);
+}
+
+TEST_F(BrokerdStartTest, OnlyADirectoryWithoutAClusterBootstraps) {
+  TestBroker first(1, ensemble_.endpoints());
+  TestBroker second(2, ensemble_.endpoints());
+  // The operator has forgotten --bootstrap, and follows the advice.
+  ASSERT_EQ(first.Format(), 0);
+  first.Start();
+  ExpectEnd(first.process(), 5, "First check --endpoints");
+  ASSERT_EQ(first.Format({"--bootstrap"}), 0) << first.process().Stderr();
+  ASSERT_EQ(first.Format({"--bootstrap"}), 0) << first.process().Stderr();
+  ASSERT_EQ(second.Format({"--bootstrap"}), 0);
+  second.Start();
+  ASSERT_TRUE(second.WaitUntilReady()) << second.process().Stderr();
+  second.Kill();
+
+  ASSERT_TRUE(session_->Write(client::DeleteRecursive{kRootPath}).ok());
+  for (TestBroker* broker : {&first, &second}) {
+    broker->Format({"--bootstrap"});
+    ExpectEnd(broker->process(), 5, "znodes were deleted");
+  }
+  EXPECT_TRUE(client::IsError(session_->Exists(kRootPath).status(), "NoNode"));
 }
 
 TEST_F(BrokerdStartTest, NoControllerEpochIsNotZero) {
@@ -214,7 +237,9 @@ TEST_F(BrokerdStartTest, UnsafeStraysWhileItRuns) {
                                          other.endpoints()[0]};
   TestBroker safe(1, both);
   TestBroker broker(2, both);
-  ASSERT_EQ(safe.Format({"--bootstrap"}), 0);
+  ASSERT_EQ(safe.Format({"--bootstrap", "--ensemble",
+                         absl::BytesToHexString(session_->pin().ensemble_id)}),
+            0);
   ASSERT_EQ(broker.Format(), 0);
   safe.Start();
   ASSERT_TRUE(safe.WaitUntilReady()) << safe.process().Stderr();

@@ -13,6 +13,7 @@
 #ifndef QUORATE_BROKER_SERVER_DIRECTORY_H_
 #define QUORATE_BROKER_SERVER_DIRECTORY_H_
 
+#include <functional>
 #include <memory>
 #include <string>
 #include <utility>
@@ -33,12 +34,20 @@ struct Owner {
   bool operator==(const Owner&) const = default;
 };
 
-// Formats `directory`, having made it if need be. Nothing happens if it is that
-// of this broker and ensemble already; FailedPrecondition if it is another's,
-// or holds other files.
-absl::Status FormatDirectory(storage::FileSystem& files,
-                             const std::string& directory, BrokerId id,
-                             const std::string& ensemble_id);
+// Returns true if `directory` is that of this broker and ensemble, and false if
+// it is missing or empty. FailedPrecondition if it is another's, or holds other
+// files. Writes nothing.
+absl::StatusOr<bool> IsFormatted(storage::FileSystem& files,
+                                 const std::string& directory, BrokerId id,
+                                 const std::string& ensemble_id);
+
+// Creates and formats `directory`, unless IsFormatted() returns true or fails.
+// It calls `prepare` under the directory's lock, and formats only if that
+// succeeds.
+absl::Status FormatDirectory(
+    storage::FileSystem& files, const std::string& directory, BrokerId id,
+    const std::string& ensemble_id,
+    const std::function<absl::Status()>& prepare = absl::OkStatus);
 
 // Returns the owner without locking the directory. Fails like Directory::Open.
 absl::StatusOr<Owner> ReadOriginalOwner(storage::FileSystem& files,

@@ -16,8 +16,8 @@ struct Ended {
 };
 
 // Learns the ensemble's id, makes the znodes if it is told to, and formats the
-// directory. Prints what it did to stdout. It writes nothing if the endpoints
-// belong to different ensembles.
+// directory. Prints what it did to stdout. It checks the endpoints, the
+// ensemble and the directory before it writes anything.
 Ended Format(const Settings& settings);
 
 }  // namespace quorate::broker

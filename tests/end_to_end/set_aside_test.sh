@@ -16,8 +16,10 @@ log="${SCRATCH}/broker.log"
 spool="${SCRATCH}/salvaged.db"
 
 start_broker() {
-  "${brokerd}" --format --bootstrap --id 1 --dir "${data}" \
-    --endpoints "${ensemble}" > /dev/null
+  # Only a new directory can create the znodes again.
+  "${brokerd}" --format --bootstrap --id 2 --endpoints "${ensemble}" \
+    --dir "$(mktemp --directory --tmpdir="${SCRATCH}")" > /dev/null
+  "${brokerd}" --format --id 1 --dir "${data}" --endpoints "${ensemble}" > /dev/null
   : > "${log}"
   "${brokerd}" --dir "${data}" --listen "${QUORATE_BROKERS}" \
     --endpoints "${ensemble}" 2>> "${log}" &

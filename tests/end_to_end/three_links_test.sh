@@ -76,7 +76,26 @@ expect_brokerd 5 "$(both "${real}" "${second}")" --format --bootstrap --dir stra
 [[ ! -e stray ]] || fail "the refused broker has a directory"
 expect 1 NoNode stat /broker --endpoints "${second}"
 
-# The operator formats it for the second ensemble alone.
+# A playbook repeats its commands, and reaches only the second ensemble. Its
+# broker has kept its disk, or has lost it.
+playbook=(--format --bootstrap --id 2)
+expect 0 "exists already" init --endpoints "${second}"
+expect_brokerd 3 "First check --endpoints" "${playbook[@]}" --dir real/broker-2/data \
+  --endpoints "${second}"
+expect_brokerd 5 "${real_id}; found ${second_id}*First check --endpoints" "${playbook[@]}" \
+  --dir stray --endpoints "${second}" --ensemble "${real_id}"
+# Without the id, a member that does not answer may be the real one.
+expect_brokerd 5 "127.0.0.1:1 is not known*--ensemble" "${playbook[@]}" --dir stray \
+  --endpoints "${second},127.0.0.1:1"
+mkdir letters && touch letters/dear
+expect_brokerd 3 "found dear" "${playbook[@]}" --dir letters --endpoints "${second}"
+equal dear "$(ls letters)" "the files after a refusal"
+[[ ! -e stray ]] || fail "the playbook has left a directory"
+expect 1 NoNode stat /broker --endpoints "${second}"
+expect_brokerd 0 "${real_id}" "${playbook[@]}" --dir real/broker-2/data \
+  --endpoints "${real}" --ensemble "${real_id}"
+
+# The operator formats it for the second ensemble alone, without the id.
 expect_brokerd 0 "${second_id}" --format --bootstrap --dir stray --id 2 --endpoints "${second}"
 start_broker stray "${stray}" "${second}"
 stray_pid=$!
