@@ -2,6 +2,9 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
+#include <iterator>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -29,6 +32,12 @@ constexpr size_t kMaxInitTextBytes = 1000;
 constexpr char kAllFoundersHint[] =
     "every founder must run and reach the others, and every endpoint must "
     "answer; check them with quorate status, and then repeat this command";
+constexpr char kWipedInTurnHint[] =
+    "a founder that has heard of an ensemble only joins it, so start that "
+    "ensemble's members. Only if it is gone for good, restore a backup (see "
+    "docs/recovery.md), or restart the joining founders with empty "
+    "directories, "
+    "and repeat this command";
 
 // The answers, sorted by what each endpoint is.
 struct InitRoles {
@@ -54,7 +63,7 @@ struct InitRoles {
 };
 
 InitDecision KeepWaiting(const std::string& what,
-                         const char* hint = kAllFoundersHint) {
+                         const std::string& hint = kAllFoundersHint) {
   return {InitAction::kWait, WithHint(TimeoutError(what), hint)};
 }
 
@@ -85,16 +94,12 @@ InitDecision AwaitAnswers(const InitAnswers& missing) {
       absl::StrJoin(errors, "; "));
 }
 
-// Whether the two would found the same ensemble, as far as they tell.
+// Whether the two would found the same ensemble.
 bool FoundTogether(const coord::v1::StatusResponse& a,
                    const coord::v1::StatusResponse& b) {
   // Machines with the packaged file have equal lists, which name 127.0.0.1.
   if (a.member_id() == b.member_id()) return a.incarnation() == b.incarnation();
-  if (a.manifest_hash() == 0) return true;
-  if (b.manifest_hash() != 0) return a.manifest_hash() == b.manifest_hash();
-  return absl::StrContains(
-      absl::StrCat(",", a.founders(), ","),
-      absl::StrCat(",", b.member_id(), "=", b.address(), ","));
+  return a.manifest_hash() == b.manifest_hash();
 }
 
 absl::Status CheckSameList(const InitAnswers& founders) {
@@ -103,11 +108,9 @@ absl::Status CheckSameList(const InitAnswers& founders) {
   for (const InitAnswer* a : founders) {
     for (const InitAnswer* b : founders)
       agree = agree && FoundTogether(*a->status, *b->status);
-    const std::string& list = a->status->founders();
-    absl::StrAppend(
-        &lists, "\n  ", a->endpoint, " is member ", a->status->member_id(),
-        " of ",
-        list.empty() ? "an unknown list" : Printable(list, kMaxInitTextBytes));
+    absl::StrAppend(&lists, "\n  ", a->endpoint, " is member ",
+                    a->status->member_id(), " of ",
+                    Printable(a->status->founders(), kMaxInitTextBytes));
   }
   if (agree) return absl::OkStatus();
   return WithHint(
@@ -132,15 +135,26 @@ InitDecision DecideWithoutEnsemble(const InitFacts& facts,
   if (roles.founders.empty()) {
     return KeepWaiting(
         "no endpoint is a founder; " + WhatItWaitsFor(*roles.joiners.front()),
-        "pass the founders to --endpoints");
+        absl::StrCat("pass the founders to --endpoints. If you have: ",
+                     kWipedInTurnHint));
   }
   // One founder passes the order on, so unseen lists cannot each found an
   // ensemble. Concurrent runs choose the same one.
-  const InitAnswer* chosen =
-      std::ranges::min(roles.founders, {}, [](const InitAnswer* founder) {
-        return std::pair(founder->status->manifest_hash() == 0,
-                         founder->status->member_id());
-      });
+  const InitAnswer* chosen = std::ranges::min(
+      roles.founders, {},
+      [](const InitAnswer* founder) { return founder->status->member_id(); });
+  std::vector<std::string> joining;
+  for (const InitAnswer* joiner : roles.joiners) {
+    if (absl::StrContains(chosen->status->founders() + ",",
+                          absl::StrCat("=", joiner->status->address(), ",")))
+      joining.push_back(joiner->endpoint);
+  }
+  if (!joining.empty()) {
+    return KeepWaiting(
+        "these founders are still joining an earlier ensemble: " +
+            absl::StrJoin(joining, ","),
+        kWipedInTurnHint);
+  }
   if (facts.ordered && *facts.ordered != chosen->status->manifest_hash()) {
     return KeepWaiting(absl::StrCat(
         chosen->endpoint, " has another list or other limits than at first"));
@@ -177,6 +191,18 @@ InitDecision DecideBesideFounders(const InitRoles& roles, bool serves) {
                                   " to hear of its ensemble"));
 }
 
+// Returns how many members of `serving`'s ensemble match no endpoint.
+int64_t CountUnmatchedMembers(const InitFacts& facts,
+                              const InitAnswer& serving) {
+  const auto& addresses = serving.status->member_addresses();
+  std::set<std::string> unanswered(addresses.begin(), addresses.end());
+  for (const InitAnswer& answer : facts.answers) {
+    if (answer.status.ok()) unanswered.erase(answer.status->address());
+  }
+  return std::ssize(unanswered) -
+         std::ranges::count_if(facts.answers, &InitAnswer::is_member);
+}
+
 InitDecision DecideWithEnsemble(const InitFacts& facts,
                                 const InitRoles& roles) {
   const InitAnswer* serving = nullptr;
@@ -200,17 +226,19 @@ InitDecision DecideWithEnsemble(const InitFacts& facts,
                      member.endpoint),
         "check its members with quorate status");
   }
-  InitAnswers unknown = roles.missing;
-  std::erase_if(unknown, [](const InitAnswer* answer) {
-    return !answer->is_unknown && !IsLastingError(answer->status.status());
-  });
-  if (!unknown.empty()) {
-    InitDecision decision = AwaitAnswers(unknown);
-    if (decision.action != InitAction::kWait) return decision;
+  InitAnswers unknown;
+  for (const InitAnswer* answer : roles.missing) {
+    const absl::Status& error = answer->status.status();
+    if (IsLastingError(error)) return {InitAction::kRefuse, error};
+    if (answer->is_silent && !answer->is_member) unknown.push_back(answer);
+  }
+  // Through a NAT, a silent member has another address than it advertises.
+  if (!unknown.empty() &&
+      std::ssize(unknown) > CountUnmatchedMembers(facts, *serving)) {
     return KeepWaiting(
         absl::StrCat("ensemble ", FormatId(serving->status->ensemble_id()),
                      " serves, but ", unknown.front()->endpoint,
-                     " is silent, and is none of its members"),
+                     " is silent, and may belong to another ensemble"),
         "start that machine, or remove it from the endpoints");
   }
   return {InitAction::kSucceed, absl::OkStatus(), serving};

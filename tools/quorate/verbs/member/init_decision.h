@@ -16,14 +16,16 @@ namespace quorate::tools {
 struct InitAnswer {
   std::string endpoint;
   StatusAnswer status;
-  // It has neither answered nor refused the connection, and no member names it.
-  // So it may belong to another ensemble.
-  bool is_unknown = false;
+  // It has neither answered nor refused the connection.
+  bool is_silent = false;
+  // It has not answered, but a serving member names it as a member.
+  bool is_member = false;
 };
 
 struct InitFacts {
-  std::vector<InitAnswer> answers;  // one for each endpoint
-  std::string pinned_ensemble;      // empty if there is no pin
+  // One for each endpoint, and for each running member behind a name.
+  std::vector<InitAnswer> answers;
+  std::string pinned_ensemble;  // empty if there is no pin
   // The manifest hash of an order of this run that a founder may have accepted.
   std::optional<uint64_t> ordered;
 };

@@ -47,7 +47,6 @@ InitAnswer Listing(uint64_t id, const std::string& list = kThreeFounders,
   });
 }
 
-InitAnswer OldFounder(uint64_t id) { return Machine(id, "founding"); }
 InitAnswer Joining(uint64_t id) { return Machine(id, "joining"); }
 
 InitAnswer Idle(uint64_t id, const std::string& ensemble = "a") {
@@ -69,9 +68,10 @@ InitAnswer Retired(uint64_t id) {
   });
 }
 
-InitAnswer Down(uint64_t id, bool is_unknown = false) {
+InitAnswer Down(uint64_t id, bool is_silent = false, bool is_member = false) {
   const std::string endpoint = absl::StrCat("m", id, ":1");
-  return {endpoint, absl::UnavailableError(endpoint + ": down"), is_unknown};
+  return {endpoint, absl::UnavailableError(endpoint + ": down"), is_silent,
+          is_member};
 }
 
 struct InitRow {
@@ -96,8 +96,11 @@ std::vector<InitRow> RowsWithoutEnsemble() {
       {"one founder", {Listing(2)}, kOrder, "m2:1"},
       {"an alias", {Listing(2), Listing(2)}, kOrder, "m2:1"},
       {"a joiner too", {Joining(4), Listing(1)}, kOrder, "m1:1"},
-      {"old founders", {OldFounder(1), OldFounder(2)}, kOrder, "m1:1"},
-      {"old and new", {OldFounder(1), Listing(2)}, kOrder, "m2:1"},
+      {"wiped in turn",
+       {Joining(1), Joining(2), Listing(3)},
+       kWait,
+       "joining an earlier ensemble: m1:1,m2:1"},
+      {"all are joining", {Joining(1)}, kWait, "with empty directories"},
       {"only a joiner", {Joining(4)}, kWait, "no endpoint is a founder"},
       {"nobody", {Down(1), Down(2)}, kWait, "m1:1: down; m2:1: down"},
       {"a dead address", {Listing(1), Down(4)}, kWait, "m4:1: down"},
@@ -111,7 +114,6 @@ std::vector<InitRow> RowsWithoutEnsemble() {
        kRefuse,
        "limits"},
       {"the packaged file", {Listing(1, "1=m1:1"), twin}, kRefuse, "an id"},
-      {"an unlisted old one", {Listing(1), OldFounder(4)}, kRefuse, "unknown"},
       {"a witness", {Listing(1), witness}, kRefuseIfItLasts, "exists already"},
       {"a pin", {Listing(1)}, kRefuseIfItLasts, "belongs to ensemble", "a"},
       {"a pin and nobody", {Down(1)}, kWait, "down", "a"},
@@ -126,7 +128,26 @@ std::vector<InitRow> RowsWithEnsemble() {
       {"it is pinned", {Serving(1)}, kSucceed, "m1:1", "a"},
       {"beside a joiner", {Serving(1), Joining(4)}, kSucceed, "m1:1"},
       {"beside a retired one", {Retired(4), Serving(1)}, kSucceed, "m1:1"},
-      {"a silent stranger", {Serving(1), Down(4, true)}, kWait, "m4:1"},
+      {"a silent stranger",
+       {Serving(1), Serving(2), Serving(3), Down(4, true)},
+       kWait,
+       "m4:1"},
+      {"a silent member",
+       {Serving(1), Serving(2), Down(3, true, true)},
+       kSucceed,
+       "m2:1"},
+      {"one behind a NAT",
+       {Serving(1), Serving(2), Down(9, true)},
+       kSucceed,
+       "m2:1"},
+      {"two for one member",
+       {Serving(1), Serving(2), Down(8, true), Down(9, true)},
+       kWait,
+       "m8:1"},
+      {"a member and a stranger",
+       {Serving(1), Serving(2), Down(3, true, true), Down(4, true)},
+       kWait,
+       "m4:1"},
       {"no quorum", {Idle(1), Down(2), Down(3)}, kWait, "does not serve"},
       {"a slow founder", {Serving(1), Idle(2)}, kWait, "m2:1", "", 7},
       {"a founding in progress", {Idle(1), Listing(2)}, kWait, "m2:1"},

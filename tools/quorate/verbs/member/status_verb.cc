@@ -6,7 +6,6 @@
 #include <memory>
 #include <ostream>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -14,6 +13,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_replace.h"
 #include "absl/time/time.h"
 #include "coord/base/status_macros.h"
 #include "coord/client/admin.h"
@@ -23,6 +23,7 @@
 #include "tools/common/cancellation.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
+#include "tools/common/parallel.h"
 #include "tools/common/table.h"
 #include "tools/common/text.h"
 #include "tools/quorate/context.h"
@@ -159,8 +160,17 @@ void PrintAll(const Console& console, const std::vector<std::string>& endpoints,
               const std::vector<StatusAnswer>& answers) {
   Table table({"ENDPOINT", "ID", "ROLE", "EPOCH", "LOGGED", "APPLIED", "CONFIG",
                "ZNODES", "SESSIONS", "NOTES"});
+  // The founders' long advice differs only in their own addresses.
+  std::map<std::string, std::string> first_with_advice;
   for (size_t i = 0; i < endpoints.size(); ++i) {
-    AddRow(table, endpoints[i], answers[i]);
+    StatusAnswer answer = answers[i];
+    if (!console.json && answer.ok() && IsFounder(*answer)) {
+      const auto [first, is_new] = first_with_advice.try_emplace(
+          absl::StrReplaceAll(answer->waits_for(), {{answer->address(), ""}}),
+          endpoints[i]);
+      if (!is_new) answer->set_waits_for("waiting like " + first->second);
+    }
+    AddRow(table, endpoints[i], answer);
   }
   table.Print(console);
   if (console.json) return;
@@ -207,8 +217,7 @@ void PrintAll(const Console& console, const std::vector<std::string>& endpoints,
 void AdviseOnlyJoining(std::vector<StatusAnswer>& answers) {
   std::map<std::string, const coord::v1::StatusResponse*> running;
   for (const StatusAnswer& answer : answers) {
-    if (answer.ok() && !answer->ensemble_id().empty() && !answer->has_stopped())
-      running[answer->ensemble_id()] = &*answer;
+    if (IsRunningMember(answer)) running[answer->ensemble_id()] = &*answer;
   }
   for (StatusAnswer& answer : answers) {
     if (running.empty() || !answer.ok() || !IsFounder(*answer) ||
@@ -223,6 +232,32 @@ void AdviseOnlyJoining(std::vector<StatusAnswer>& answers) {
   }
 }
 
+// Adds the other addresses of each name, except those of a member that has
+// answered already.
+void AddOtherAddresses(client::AdminClient& admin,
+                       std::vector<std::string>& endpoints,
+                       std::vector<StatusAnswer>& answers) {
+  std::vector<std::string> others;
+  for (const std::string& endpoint : endpoints) {
+    for (const std::string& address : AddressesBehind(endpoint)) {
+      if (std::ranges::count(endpoints, address) == 0)
+        others.push_back(address);
+    }
+  }
+  const std::vector<StatusAnswer> more = AskInParallel(
+      others,
+      [&](const std::string& address) { return admin.Status(address); });
+  for (size_t i = 0; i < others.size(); ++i) {
+    const auto is_same_member = [&](const StatusAnswer& known) {
+      return known.ok() && known->incarnation() == more[i]->incarnation() &&
+             known->address() == more[i]->address();
+    };
+    if (more[i].ok() && std::ranges::any_of(answers, is_same_member)) continue;
+    endpoints.push_back(others[i]);
+    answers.push_back(more[i]);
+  }
+}
+
 absl::Status Run(Context& context) {
   std::unique_ptr<client::AdminClient> admin;
   std::vector<StatusAnswer> answers;
@@ -233,8 +268,12 @@ absl::Status Run(Context& context) {
     for (const absl::Duration patience : {kPatience, context.timeout()}) {
       ASSIGN_OR_RETURN(auto options, context.NewAdminOptions(patience));
       options.endpoints = endpoints;
-      ASSIGN_OR_RETURN(admin, client::AdminClient::Create(std::move(options)));
+      ASSIGN_OR_RETURN(admin, client::AdminClient::Create(options));
       answers = AskEveryEndpoint(*admin);
+      AddOtherAddresses(*admin, options.endpoints, answers);
+      if (options.endpoints != endpoints) {
+        ASSIGN_OR_RETURN(admin, client::AdminClient::Create(options));
+      }
       RETURN_IF_ERROR(CheckNotCancelled());
       if (AnyAnswers(answers)) break;
       for (const StatusAnswer& answer : answers) {

@@ -26,6 +26,11 @@ using StatusAnswer = absl::StatusOr<coord::v1::StatusResponse>;
 // Returns one answer for each of the client's endpoints, in their order.
 std::vector<StatusAnswer> AskEveryEndpoint(client::AdminClient& admin);
 
+// Returns the addresses of `endpoint`, if it is a name for several machines. A
+// call to the name reaches only one of them. It looks nothing up, so make that
+// call first.
+std::vector<std::string> AddressesBehind(const std::string& endpoint);
+
 // Returns the client's endpoints, and the addresses of the other members in
 // `all`.
 std::vector<std::string> AddressesToAsk(const client::AdminClient& admin,
@@ -42,6 +47,11 @@ inline bool IsFounder(const coord::v1::StatusResponse& status) {
 // Whether the ensemble of `member` has a member at the address of `other`.
 bool ListsAddressOf(const coord::v1::StatusResponse& member,
                     const coord::v1::StatusResponse& other);
+
+inline bool IsRunningMember(const StatusAnswer& answer) {
+  return answer.ok() && !answer->ensemble_id().empty() &&
+         !answer->has_stopped();
+}
 
 // Returns what to do about an empty founder beside the ensemble of `member`.
 std::string AdviseFounder(const coord::v1::StatusResponse& founder,
