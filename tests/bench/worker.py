@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
-"""Measures `quorate process -- true` beside `quorate consume | xargs -n1 true`.
+"""Measures `quorate process -- true` beside `quorate consume | xargs`.
 
+It also compares three workers with one, under --follow-group.
 Usage: tests/bench/worker.py [FOLDER_OF_THE_PROGRAMS]    (default: out/bin)
 The cluster and the databases are in TMPDIR, so its disk decides a sync's time.
 """
@@ -15,6 +16,7 @@ from pathlib import Path
 
 MESSAGES = 5_000
 ROUNDS = 3
+SLEEPING_JOBS = 600
 
 
 def run(script: str) -> float:
@@ -70,6 +72,29 @@ def time_syncs(count: int) -> float:
         return time.monotonic() - start
 
 
+def time_workers(count: int) -> float:
+    """Returns the seconds in which so many workers finish the sleeping jobs."""
+    return run(f"""
+        for n in $(seq {count}); do
+          quorate process sleeping --group of{count} --db of{count}-$n.db \\
+            --follow-group --until-end -- sleep 0.1 2> /dev/null &
+          workers+=($!)
+        done
+        for worker in "${{workers[@]}}"; do wait $worker || exit; done""")
+
+
+def measure_scaling() -> None:
+    run("quorate topic create sleeping --partitions 3")
+    for partition in range(3):
+        run(f"seq {SLEEPING_JOBS // 3} |"
+            f" quorate produce sleeping --partition {partition}")
+    one, three = time_workers(1), time_workers(3)
+    print(f"{SLEEPING_JOBS} jobs of 100 ms, with --follow-group")
+    print(f"  one worker     {one:6.2f} s")
+    print(f"  three workers  {three:6.2f} s ({one / three:.2f} times as fast;"
+          " the goal is at least 2.5)")
+
+
 def measure() -> None:
     fill("small", MESSAGES, 20)
     rounds = [(run("quorate consume small --until-end | xargs -n1 true"),
@@ -114,6 +139,7 @@ def main() -> None:
         try:
             run("quorate cluster up --members 1 --brokers 1")
             measure()
+            measure_scaling()
         finally:
             run("quorate cluster down")
 

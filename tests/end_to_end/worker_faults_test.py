@@ -1,5 +1,6 @@
 """Two workers run failing jobs, while they and the controller are killed.
 
+They share a database, or have one each, which can be lost.
 The jobs' own log is the judge. QUORATE_SEED chooses the jobs and faults.
 """
 
@@ -10,6 +11,7 @@ import subprocess
 import tempfile
 import time
 import unittest
+from collections.abc import Callable, Iterable, Iterator
 from pathlib import Path
 
 QUORATE = os.environ["QUORATE"]
@@ -18,24 +20,56 @@ JOBS = 60
 CRASHES = 2
 ATTEMPTS = 4
 # A value is "NAME FAILURES TICKS". A child does the work, as in most scripts,
-# so it would go on logging if it outlived the command.
+# so it would go on logging if it outlived the command. $0 is the database.
 SCRIPT = """
 read -r name failures ticks
-place="$QUORATE_MESSAGE_PARTITION $QUORATE_MESSAGE_OFFSET"
+place="$0 $QUORATE_MESSAGE_PARTITION $QUORATE_MESSAGE_OFFSET"
 log() { echo "$name $$ $place $1" >> log; }
 log start
+if mv hold held 2> /dev/null; then
+  echo "$place" > held
+  while [ -e held ]; do sleep 0.05; done
+fi
 (for _ in $(seq "$ticks"); do sleep 0.05; log tick; done)
 [ "$QUORATE_MESSAGE_ATTEMPT" -gt "$failures" ] || exit 1
 log success
 """
 
 
-def violations(log: list[str], jobs: set[str], dead: set[str]) -> set[str]:
+def losses(log: list[str], jobs: set[str]) -> set[str]:
+    succeeded = {line.split()[0] for line in log if line.endswith(" success")}
+    return {f"{name} is lost" for name in jobs - succeeded}
+
+
+def needless_repeats(log: list[str]) -> set[str]:
+    """Judges workers that have a database each.
+
+    A finished job may repeat at another database, which takes a crash or a
+    rebalance, unless the group had passed it before a fault. At the same
+    database, only the one crash that keeps the database may repeat a job.
+    """
+    found = set()
+    passed: dict[str, int] = {}
+    successes = []
+    for name, _, database, partition, offset, event in map(str.split, log):
+        if event == "fault":
+            passed[partition] = int(offset)
+        elif event == "success":
+            successes.append((name, database))
+        elif event == "start" and int(offset) < passed.get(partition, 0):
+            found.add(f"{name} runs although it was long finished")
+    if len(successes) - len(set(successes)) > 1:
+        found.add("a worker repeats jobs that its own database has finished")
+    return found
+
+
+def violations(log: list[str]) -> set[str]:
+    """Judges workers that share a database."""
     found = set()
     latest_run: dict[str, str] = {}
     offsets: dict[str, int] = {}
     succeeded = []
-    for name, run, partition, offset, event in map(str.split, log):
+    for name, run, _, partition, offset, event in map(str.split, log):
         if event == "start":
             latest_run[name] = run
         if latest_run[name] != run:
@@ -47,7 +81,7 @@ def violations(log: list[str], jobs: set[str], dead: set[str]) -> set[str]:
             succeeded.append(name)
     if len(succeeded) - len(set(succeeded)) > CRASHES:
         found.add("more finished jobs were repeated than workers crashed")
-    return found | {f"{name} is lost" for name in jobs - dead - set(succeeded)}
+    return found
 
 
 class WorkerFaultsTest(unittest.TestCase):
@@ -55,6 +89,8 @@ class WorkerFaultsTest(unittest.TestCase):
     def setUp(self) -> None:
         self.folder = Path(tempfile.mkdtemp())
         (self.folder / "log").touch()
+        self.topic = self.id().rpartition(".test_")[2]
+        self.draw = random.Random(SEED)
 
     def quorate(self, *words: str, lines: str = "") -> str:
         return subprocess.run([QUORATE, *words],
@@ -65,11 +101,13 @@ class WorkerFaultsTest(unittest.TestCase):
                               timeout=120,
                               check=True).stdout
 
-    def start_worker(self) -> subprocess.Popen[bytes]:
+    def start_worker(self, database: str,
+                     *options: str) -> subprocess.Popen[bytes]:
         worker = subprocess.Popen([
-            QUORATE, "process", "jobs", "--group", "g", "--db", "db", "--dlq",
-            "spool", "--attempts",
-            str(ATTEMPTS), "--until-end", "--", "sh", "-c", SCRIPT
+            QUORATE, "process", self.topic, "--group", self.topic, "--db",
+            database, "--dlq", "spool", "--attempts",
+            str(ATTEMPTS), "--until-end", *options, "--", "sh", "-c", SCRIPT,
+            database
         ],
                                   cwd=self.folder)
         self.addCleanup(worker.kill)
@@ -78,56 +116,136 @@ class WorkerFaultsTest(unittest.TestCase):
     def log(self) -> list[str]:
         return (self.folder / "log").read_text().splitlines()
 
-    def await_jobs(self, count: int) -> None:
+    def await_that(self, what: str, condition: Callable[[], object]) -> None:
         deadline = time.monotonic() + 120
-        while len({line.split()[0] for line in self.log()}) < count:
-            self.assertLess(time.monotonic(), deadline,
-                            f"{count} jobs never started")
+        while not condition():
+            self.assertLess(time.monotonic(), deadline, f"never: {what}")
             time.sleep(0.02)
 
-    def test_each_job_succeeds_or_is_a_dead_letter(self) -> None:
+    def await_jobs(self, count: int) -> None:
+        self.await_that(
+            f"{count} jobs start",
+            lambda: len({line.split()[0] for line in self.log()}) >= count)
+
+    def send_jobs(self) -> None:
         print(f"QUORATE_SEED={SEED}", flush=True)
-        draw = random.Random(SEED)
+        draw = self.draw
         failures = {f"job{n}": draw.choice([0, 0, 0, 1]) for n in range(JOBS)}
-        hopeless = set(draw.sample(sorted(failures)[:JOBS // 2], 2))
-        failures.update(dict.fromkeys(hopeless, ATTEMPTS))
+        self.jobs = set(failures)
+        self.hopeless = set(draw.sample(sorted(failures)[:JOBS // 2], 2))
+        failures.update(dict.fromkeys(self.hopeless, ATTEMPTS))
         lines = ""
         for name, count in failures.items():
             ticks = draw.choice([1, 2, 3, 4, 1 if count else 30])
             lines += f"{name}:{name} {count} {ticks}\n"
-        self.quorate("topic", "create", "jobs", "--partitions", "4")
-        self.quorate("produce", "jobs", "--key-separator", ":", lines=lines)
-        workers = [self.start_worker(), self.start_worker()]
-        faults = ["worker"] * CRASHES + ["controller"]
-        draw.shuffle(faults)
-        for fault, moment in zip(
-                faults, sorted(draw.sample(range(2, JOBS // 2), len(faults)))):
+        self.quorate("topic", "create", self.topic, "--partitions", "4")
+        self.quorate("produce", self.topic, "--key-separator", ":", lines=lines)
+
+    def in_time(self, faults: list[str]) -> Iterator[str]:
+        """Yields the faults in a random order, each at its random moment."""
+        self.draw.shuffle(faults)
+        moments = sorted(self.draw.sample(range(2, JOBS // 2), len(faults)))
+        for fault, moment in zip(faults, moments):
             self.await_jobs(moment)
-            if fault == "controller":
-                self.quorate("cluster", "kill", "controller")
-            else:
-                victim = draw.randrange(2)
-                workers[victim].kill()
-                workers[victim].wait()
-                workers[victim] = self.start_worker()
+            yield fault
+
+    def judge(self, workers: Iterable[subprocess.Popen[bytes]],
+              violations_of: Callable[[list[str]], set[str]]) -> None:
         self.assertEqual([worker.wait(timeout=240) for worker in workers],
                          [0, 0])
         letters = self.quorate("dlq", "list", "--spool", "spool",
                                "--json").splitlines()
         dead = {json.loads(letter)["key"] for letter in letters}
-        self.assertEqual(violations(self.log(), set(failures), dead), set())
-        self.assertEqual(dead, hopeless)
+        log = self.log()
+        self.assertEqual(violations_of(log) | losses(log, self.jobs - dead),
+                         set())
+        self.assertEqual(dead, self.hopeless)
 
-    def test_the_judge_can_fail(self) -> None:
+    def kill_controller(self) -> None:
+        self.quorate("cluster", "kill", "controller")
+        self.addCleanup(self.quorate, "cluster", "up")
+
+    def committed(self, partition: int) -> int:
+        group = json.loads(
+            self.quorate("group", "describe", self.topic, "--json"))
+        return sum(
+            entry.get("committed", 0) for entry in group["partitions"]
+            if entry["partition"] == partition)
+
+    def hold_a_job(self,
+                   workers: Iterable[subprocess.Popen[bytes]]) -> str | None:
+        """Holds the next job until the group has committed those before it.
+
+        A commit that comes too early has passed that job by then. Returns its
+        worker's database, or None if no job is left.
+        """
+        held = self.folder / "held"
+        (self.folder / "hold").touch()
+        self.await_that(
+            "a job is held", lambda: (held.exists() and held.read_text()) or
+            all(worker.poll() is not None for worker in workers))
+        if not held.exists():
+            return None
+        database, partition, offset = held.read_text().split()
+        self.await_that("the group follows the finished jobs",
+                        lambda: self.committed(int(partition)) >= int(offset))
+        with (self.folder / "log").open("a") as log:
+            log.write(f"- - - {partition} {offset} fault\n")
+        return database
+
+    def test_one_database(self) -> None:
+        self.send_jobs()
+        workers = [self.start_worker("db"), self.start_worker("db")]
+        for fault in self.in_time(["worker"] * CRASHES + ["controller"]):
+            if fault == "controller":
+                self.kill_controller()
+            else:
+                victim = self.draw.randrange(2)
+                workers[victim].kill()
+                workers[victim].wait()
+                workers[victim] = self.start_worker("db")
+        self.judge(workers, violations)
+
+    def test_a_database_each(self) -> None:
+        self.send_jobs()
+        workers = {
+            database: self.start_worker(database, "--follow-group")
+            for database in ("a", "b")
+        }
+        for fault in self.in_time(["worker", "database", "controller"]):
+            database = self.hold_a_job(workers.values())
+            if database is None:
+                break
+            if fault == "controller":
+                self.kill_controller()
+            else:
+                workers[database].kill()
+                workers.pop(database).wait()
+                database = "new" if fault == "database" else database
+                workers[database] = self.start_worker(database,
+                                                      "--follow-group")
+            (self.folder / "held").unlink()
+        self.judge(workers.values(), needless_repeats)
+
+    def test_the_judges_can_fail(self) -> None:
         def judge(*log: str) -> str:
-            return ", ".join(violations(list(log), {"a"}, set()))
+            return ", ".join(violations(list(log)) | losses(list(log), {"a"}))
 
-        start, success = "a 1 0 0 start", "a 1 0 0 success"
+        def judge_repeats(*log: str) -> str:
+            return ", ".join(needless_repeats(list(log)))
+
+        start, success = "a 1 db 0 0 start", "a 1 db 0 0 success"
         self.assertEqual(judge(start, success), "")
         self.assertIn("lost", judge(start))
-        self.assertIn("overlaps", judge(start, "a 2 0 0 start", success))
-        self.assertIn("order", judge("b 2 0 1 start", start, success))
+        self.assertIn("overlaps", judge(start, "a 2 db 0 0 start", success))
+        self.assertIn("order", judge("b 2 db 0 1 start", start, success))
         self.assertIn("repeated", judge(*[start, success] * (CRASHES + 2)))
+        elsewhere = "a 2 new 0 0 start"
+        self.assertEqual(judge_repeats(start, success, elsewhere), "")
+        self.assertIn(
+            "long finished",
+            judge_repeats(start, success, "- - - 0 1 fault", elsewhere))
+        self.assertIn("own database", judge_repeats(*[start, success] * 3))
 
 
 if __name__ == "__main__":
