@@ -61,7 +61,8 @@ class Trial {
                .max_buffered_bytes =
                    static_cast<size_t>(random_.Between(1, 2'000)),
                .min_backoff_ms = 5,
-               .max_backoff_ms = 100},
+               .max_backoff_ms = 100,
+               .max_total_bytes = core_seed_ % 2 == 0 ? SIZE_MAX : 2'000},
               core_seed_) {
     image_.controller.controller_epoch = 1;
     image_.version = 1;
@@ -415,6 +416,37 @@ TEST(FetchCoreTest, AnOffsetGetsOnlyAnEpochThatCoversIt) {
   EXPECT_EQ(core.TakeOutput(0).calls.at(0).partitions.at(0).read_in_epoch, 7);
   ASSERT_TRUE(core.Seek({"t", 0}, 9));
   EXPECT_EQ(core.ReadInEpoch({"t", 0}, 9), -1);
+}
+
+TEST(FetchCoreTest, APartitionKeepsItsShareOfTheTotalAndFetchesTheRestLater) {
+  const Record record = {.value = std::string(100, 'v')};
+  FetchCore core({.max_total_bytes = 10 * EncodedSize(record)}, 1);
+  core.Assign({{{"t", 0}, 0}});
+  core.OnImage(OnePartition(), 0);
+  const FetchAnswer answer = {
+      .batches = *EncodeBatch({}, std::vector<Record>(100, record))};
+  core.OnFetched(core.TakeOutput(0).calls.at(0).id, absl::OkStatus(), {answer},
+                 0);
+  EXPECT_EQ(core.TakeRecords(5).size(), 5u);
+  EXPECT_TRUE(core.TakeOutput(0).calls.empty());
+  EXPECT_EQ(core.TakeRecords(100).size(), 6u);
+  EXPECT_EQ(core.TakeOutput(0).calls.at(0).partitions.at(0).offset, 11);
+}
+
+TEST(FetchCoreTest, ARecordThatExceedsTheTotalStopsAllFetchesUntilItIsTaken) {
+  FetchCore core({.max_total_bytes = 100}, 1);
+  core.Assign({{{"t", 0}, 0}, {{"t", 1}, 0}});
+  ClusterImage image = *OnePartition();
+  std::vector<PartitionState>& states = image.topics["t"].partitions;
+  states.push_back(PartitionState(states[0]));
+  core.OnImage(std::make_shared<const ClusterImage>(image), 0);
+  const FetchAnswer large = {
+      .batches = *EncodeBatch({}, {{.value = std::string(200, 'v')}})};
+  core.OnFetched(core.TakeOutput(0).calls.at(0).id, absl::OkStatus(),
+                 {large, FetchAnswer()}, 0);
+  EXPECT_TRUE(core.TakeOutput(0).calls.empty());
+  EXPECT_EQ(core.TakeRecords(1).size(), 1u);
+  EXPECT_EQ(core.TakeOutput(0).calls.at(0).partitions.size(), 2u);
 }
 
 TEST(FetchCoreTest, AFullPartitionDoesNotWaitForAnIdleOne) {
