@@ -160,6 +160,16 @@ class WorkerTest(unittest.TestCase):
         self.assertEqual((self.folder / "done").read_text(), "ab")
         self.quorate(*self.process, "--follow-group", code=2)
 
+    def test_a_follower_finds_the_end_while_new_jobs_arrive(self) -> None:
+        self.quorate("topic", "delete", self.topic)
+        self.quorate("topic", "create", self.topic, "--partitions", "2")
+        self.send(b"a\n", "--partition", "1")
+        self.work("true")
+        self.send(b"b\n", "--partition", "0")
+        self.process[-1] = "new"
+        self.work(f"seq 2 | '{QUORATE}' produce {self.topic} --partition 0",
+                  "--follow-group")
+
     def test_without_a_queue(self) -> None:
         self.send(b"a\nb\n")
         stopped = self.work("kill -KILL $$", "--attempts", "1",

@@ -23,7 +23,15 @@ bool GroupWatch::HasReachedEnds() const {
   });
 }
 
-void GroupWatch::Follow(const broker::Consumer& consumer) {
+bool GroupWatch::IsInBacklog(const broker::Consumer& consumer) const {
+  return std::ranges::any_of(consumer.Positions(), [this](const auto& next) {
+    const auto end = ends_.find(next.first);
+    return end != ends_.end() && next.second < end->second;
+  });
+}
+
+void GroupWatch::Follow(const broker::Consumer& consumer, bool has_records) {
+  if (has_records && IsInBacklog(consumer)) return;
   // A leader's first answer shows whether its log has lost records below the
   // group's offset.
   const Offsets own = consumer.HighWatermarks();

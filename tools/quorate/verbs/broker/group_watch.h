@@ -28,8 +28,9 @@ class GroupWatch {
   int64_t Committed(const broker::TopicPartition& partition) const;
   bool HasReachedEnds() const;
 
-  // With --follow-group, call it after each poll that has found no record.
-  void Follow(const broker::Consumer& consumer);
+  // With --follow-group, call it after each poll. It asks the controller only
+  // when that delays no job of the backlog.
+  void Follow(const broker::Consumer& consumer, bool has_records);
   // Returns 0 until Follow() has seen that the offsets can be trusted.
   int64_t Followed(const broker::TopicPartition& partition) const {
     return is_trusted_ ? Committed(partition) : 0;
@@ -39,6 +40,8 @@ class GroupWatch {
   int64_t activity() const { return activity_; }
 
  private:
+  bool IsInBacklog(const broker::Consumer& consumer) const;
+
   broker::Admin& admin_;
   const std::string group_;
   const Offsets ends_;
