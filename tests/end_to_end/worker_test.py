@@ -66,12 +66,15 @@ class WorkerTest(unittest.TestCase):
         keyboard, terminal = pty.openpty()
         self.addCleanup(os.close, keyboard)
         self.addCleanup(os.close, terminal)
+        errors = (self.folder / "errors").open("w")
+        self.addCleanup(errors.close)
         worker = subprocess.Popen([
             "env", "--default-signal=INT", "setsid", "--ctty", QUORATE,
             *self.process, *options, "--", "sh", "-c", script
         ],
                                   cwd=self.folder,
-                                  stdin=terminal)
+                                  stdin=terminal,
+                                  stderr=errors)
         self.addCleanup(worker.kill)
         self.await_that("the job starts", (self.folder / "ready").exists)
         (self.folder / "ready").unlink()
@@ -237,12 +240,13 @@ class WorkerTest(unittest.TestCase):
         for second_signal in True, False:
             worker, keyboard = self.start(script, "--drain", "1h")
             os.write(keyboard, b"\x03")
+            self.await_that(
+                "the worker drains", lambda: "waiting up to 1h" in
+                (self.folder / "errors").read_text())
             with self.assertRaises(subprocess.TimeoutExpired):
                 worker.wait(timeout=0.5)
             if second_signal:
-                self.await_that(
-                    "a second signal ends the worker",
-                    lambda: worker.terminate() or worker.poll() is not None)
+                worker.terminate()
             else:
                 (self.folder / "go").touch()
             self.assertEqual(worker.wait(timeout=60), 0)
