@@ -135,11 +135,13 @@ expect 1 WrongEnsemble dlq replay --spool dead.db --brokers "${brokers}"
 expect 0 "2 sent again" dlq replay --spool dead.db --dir real
 
 # A dead letter topic may be in another cluster, and so may a shell's next line.
+# But a shell that was given members refuses the brokers of another ensemble.
 expect 0 created topic create dead --brokers "${stray}"
 expect 1 DeadLettered produce missing --file line --dir real \
   --delivery-timeout 1s --dlq-topic "dead@${stray}"
 printf 'topic list --brokers %s\n' "${brokers%,*}" "${stray}" > script
-INPUT=script expect 0 dead --endpoints "${real}"
+INPUT=script expect 4 WrongEnsemble --endpoints "${real}"
+INPUT=script expect 0 dead
 
 # The stray one is not believed just because the right broker is still starting.
 free_address
