@@ -405,5 +405,21 @@ TEST_F(JobTest, AnOutageOfTheQueueNeitherEndsTheRunNorRepeatsTheJob) {
   EXPECT_EQ(worker.stats().dead_lettered, 1);
 }
 
+TEST_F(JobTest, AJobThatHasGivenUpIsNotRepeatedAfterAnOutageOfTheQueue) {
+  const auto queue = std::make_shared<QueueWithOutage>();
+  options_.dead_letters = queue;
+  for (const char* value : {"bad", "good"}) Send(0, value);
+  TestWorker worker(cluster_, options_);
+  worker.work = [](const Job& job) {
+    if (job.message_id == "good") return absl::OkStatus();
+    return client::MakeError(absl::StatusCode::kInvalidArgument, "hopeless",
+                             {.kind = kJobFailed});
+  };
+  worker.on_queue_outage = [&](const auto&) { queue->is_down = false; };
+  ASSERT_EQ(worker.Finish(1), absl::OkStatus());
+  EXPECT_EQ(worker.runs, (Runs{"bad1", "good1"}));
+  EXPECT_EQ(worker.stats().dead_lettered, 1);
+}
+
 }  // namespace
 }  // namespace quorate::broker
