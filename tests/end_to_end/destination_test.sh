@@ -29,6 +29,9 @@ for command in "delete /config" "topic delete orders" status "member can-stop 1"
   # shellcheck disable=SC2086
   expect 4 "unset QUORATE_DIR, or unset QUORATE_ENDPOINTS" ${command}
 done
+QUORATE_ENDPOINTS+=,${silent} expect 4 "unset QUORATE_DIR" topic delete orders
+QUORATE_ENDPOINTS=${silent} expect 0 "no member in QUORATE_ENDPOINTS has confirmed" topic list
+expect 0 "warning*unset QUORATE_DIR" controller show
 expect 0 "${member[practice]}" cluster status
 expect 0 "" cluster grow 1
 expect 0 practice get /config --dir practice
@@ -54,6 +57,11 @@ expect 0 "${member[real]}" member list --pin-file "real pin" \
   --endpoints "${member[practice]},${member[real]}"
 expect 5 missing/pin create /once --dir real --pin-file missing/pin
 expect 5 missing/pin lock /once --dir real --pin-file missing/pin -- touch ran
+# Not even root can lock this pin.
+cp "real pin" fixed-pin && mkdir fixed-pin.lock
+expect 5 fixed-pin create /once --dir real --pin-file fixed-pin
+expect 0 "${member[real]}" member list --dir real --pin-file fixed-pin
+expect 0 "real*was not updated" get /config --dir real --pin-file fixed-pin
 expect 1 NoNode stat /once --dir real
 [[ ! -e ran ]] || fail "the command has run although the pin file was refused"
 
@@ -66,7 +74,7 @@ echo "members beside brokers can only veto"
 produce=(produce orders --file line --brokers "${broker[real]}")
 expect 0 "" "${produce[@]}" --endpoints "${member[real]}"
 expect 0 "" "${produce[@]}" --endpoints "${member[practice]},${member[real]}"
-expect 0 "" "${produce[@]}" --endpoints "${member[practice]},${silent}"
+expect 0 "has confirmed" "${produce[@]}" --endpoints "${member[practice]},${silent}"
 expect 4 "omit --brokers, or omit --endpoints" topic delete orders \
   --brokers "${broker[real]}" --endpoints "${member[practice]}" --pin-file new-pin
 [[ ! -e new-pin ]] || fail "brokers that were refused have been pinned"

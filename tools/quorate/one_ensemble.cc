@@ -62,11 +62,12 @@ absl::Status AddName(EnsembleName name, std::set<std::string> ensembles,
 }
 
 // A producer must outlast its members, and a silent server may be the only one
-// of the right ensemble. So for brokers, a list counts only if all answer.
+// of the right ensemble. So with a list of brokers, a list counts only if all
+// its servers answer.
 std::set<std::string> EnsemblesIn(const ServerAnswers& answers,
-                                  ServerKind target) {
+                                  bool needs_all) {
   std::set<std::string> ensembles;
-  if (target == ServerKind::kBrokers && answers.has_silent) return ensembles;
+  if (needs_all && answers.has_silent) return ensembles;
   for (const auto& [address, id] : answers.ensemble_at) ensembles.insert(id);
   return ensembles;
 }
@@ -103,18 +104,17 @@ absl::StatusOr<std::string> FindOneEnsemble(const Destination& destination,
                      NameOf(directory).label));
   };
   RETURN_IF_ERROR(check_is_local(members, evidence.members_are_local));
-  if (target == ServerKind::kBrokers) {
+  const bool lists_brokers = target == ServerKind::kBrokers && brokers.IsSet();
+  if (lists_brokers) {
     RETURN_IF_ERROR(check_is_local(brokers, evidence.brokers_are_local));
-    if (brokers.IsSet()) {
-      RETURN_IF_ERROR(AddName(NameOf(brokers),
-                              EnsemblesIn(evidence.brokers, target), names));
-    }
+    RETURN_IF_ERROR(AddName(
+        NameOf(brokers), EnsemblesIn(evidence.brokers, lists_brokers), names));
   }
   if (members.IsSet() || destination.UsesDefault()) {
     RETURN_IF_ERROR(AddName(
         members.IsSet() ? NameOf(members)
                         : EnsembleName{kDefaultEndpoint, "pass --endpoints"},
-        EnsemblesIn(evidence.members, target), names));
+        EnsemblesIn(evidence.members, lists_brokers), names));
   }
   return id;
 }

@@ -110,7 +110,7 @@ constexpr RuleRow kRuleRows[] = {
     {kToBrokers, "--endpoints=000 --brokers=A", ""},
     {kToBrokers, "--endpoints=BBB --brokers=?", ""},
     {kToBrokers, "--endpoints=BC0 --brokers=A", nullptr, "omit --brokers"},
-    {kToBrokers, "QUORATE_DIR=A QUORATE_ENDPOINTS=B", nullptr, "unset"},
+    {kToBrokers, "QUORATE_DIR=A QUORATE_ENDPOINTS=B?", nullptr, "unset"},
     {kToBrokers, "pin=A --endpoints=B? --brokers=A", "A"},
     // A declaration is one more name.
     {kToMembers, "declaration=A --endpoints=??", "A"},

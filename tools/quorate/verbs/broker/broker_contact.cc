@@ -177,19 +177,30 @@ absl::StatusOr<broker::SharedPin::Store> NewPinStore(
   }
   return [&context, members, evidence](
              const std::string& id) mutable -> absl::StatusOr<std::string> {
-    const auto& first = evidence.members.ensemble_at;
+    const GlobalOptions& all = context.options();
+    const auto& answers = evidence.members.ensemble_at;
     const auto is_of_id = [&](const auto& one) { return one.second == id; };
-    if (!first.empty() && std::ranges::none_of(first, is_of_id)) {
+    if (!answers.empty() && std::ranges::none_of(answers, is_of_id)) {
       evidence.members = AskMembersForEnsemble(
           members,
           [&](const auto& member) { return member.ensemble_id() == id; });
       evidence.brokers = {.ensemble_at = {{"", id}}};
-      const auto found =
-          FindOneEnsemble(context.options(), ServerKind::kBrokers, evidence);
+      const auto found = FindOneEnsemble(all, ServerKind::kBrokers, evidence);
       if (!found.ok()) return AsWrongEnsemble(found.status());
     }
+    // Beside a list of brokers, members that are all silent are only an outage.
+    if (!members.endpoints.empty() && std::ranges::none_of(answers, is_of_id) &&
+        (!answers.empty() || !all.BrokersSetting().IsSet())) {
+      const Setting brokers = all.BrokersSetting().IsSet()
+                                  ? all.BrokersSetting()
+                                  : all.DirectorySetting();
+      context.console().Warn(absl::StrCat("this command uses the brokers of ",
+                                          brokers.name, ", but no member in ",
+                                          all.MembersSetting().name,
+                                          " has confirmed their ensemble"));
+    }
     // It is written at once, because a consumer may run until it is killed.
-    const std::string& file = context.options().pin_file;
+    const std::string& file = all.pin_file;
     return file.empty() ? id : SaveFirstPin(context.console(), file, id);
   };
 }
@@ -306,6 +317,13 @@ absl::StatusOr<broker::ClientOptions> BrokerClientOptions(
     }
     options.shared_pin = context.options().broker_pin;
     options.ensemble_id = options.shared_pin->Get().value_or("");
+  } else if (const GlobalOptions& named = context.options();
+             accept == Accept::kEveryEnsemble &&
+             named.DirectorySetting().IsSet() &&
+             (named.MembersSetting().IsSet() ||
+              named.BrokersSetting().IsSet())) {
+    const absl::Status prepared = PreparePin(context, options);
+    if (!prepared.ok()) context.console().Warn(prepared.message());
   }
   if (lists.empty()) {
     options.find_brokers = [&context, accept] {
