@@ -185,9 +185,31 @@ class CommandGuardTest(unittest.TestCase):
         self.assertFalse(Path(f"/proc/{job}/cwd").exists())
 
     def test_kill_0_costs_an_attempt_and_spares_the_worker(self) -> None:
-        script = "echo $(cat)$QUORATE_MESSAGE_ATTEMPT >> log; kill 0"
+        script = "echo $(cat)$QUORATE_MESSAGE_ATTEMPT >> log; kill -9 0"
         self.assertEqual(self.start(self.worker("a\nb\n"), script).wait(60), 0)
         self.assertEqual(self.log(), ["a1", "a2", "b1", "b2"])
+
+    def test_a_job_may_start_its_own_session(self) -> None:
+        script = "exec setsid sh -c 'echo ran >> log; exit 1'"
+        self.assertEqual(self.start(self.worker(), script).wait(60), 0)
+        self.assertEqual(self.log(), ["ran", "ran"])
+
+    def test_a_command_dies_with_quorate_even_without_proc(self) -> None:
+        quorate = subprocess.Popen(
+            ["unshare", "--map-root-user", "--mount", "sh", "-c",
+             'mount -t tmpfs none /proc && exec "$@"', "sh", QUORATE,
+             *self.lock(), "--", "sh", "-c",
+             "echo $$ > pid; mv pid ready; exec sleep 600"],
+            cwd=self.folder)
+        self.await_command()
+        quorate.kill()
+        quorate.wait()
+        self.await_that("all processes end", lambda: not self.survivors())
+
+    def test_a_failed_script_can_finish_its_log(self) -> None:
+        script = "(sleep 0.1; echo why > log) & exit 3"
+        self.assertEqual(self.start(self.lock(), script).wait(60), 3)
+        self.assertEqual(self.log(), ["why"])
 
     def test_ctrl_c_reaches_a_job_as_sigint(self) -> None:
         quorate = self.start(
@@ -208,6 +230,13 @@ class CommandGuardTest(unittest.TestCase):
         self.await_command()
         quorate.terminate()
         quorate.wait(timeout=60)
+        # A wrapper such as `timeout --kill-after` does that for the second.
+        late_kill = "trap 'sleep 1.2; kill -9 $$' TERM;"
+        ready = "echo $$ > pid; mv pid ready; sleep 600 & wait"
+        quorate = self.start(words, script + late_kill + ready)
+        self.await_command()
+        quorate.terminate()
+        quorate.wait(timeout=60)
         # systemd sends SIGTERM to every process.
         quorate = self.start(words, script + HIDES_AND_WAITS)
         self.await_command()
@@ -221,7 +250,7 @@ class CommandGuardTest(unittest.TestCase):
         quorate.terminate()
         quorate.wait(timeout=60)
         self.assertEqual(self.start(words, script).wait(60), 0)
-        self.assertEqual(self.log(), ["1", "1", "1", "2"])
+        self.assertEqual(self.log(), ["1", "1", "1", "1", "2"])
 
 
 if __name__ == "__main__":

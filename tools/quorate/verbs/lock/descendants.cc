@@ -22,12 +22,7 @@ namespace {
 // Maps the pid of each process to its living children.
 std::map<pid_t, std::vector<Descendant>> ReadProcessTree() {
   std::map<pid_t, std::vector<Descendant>> children;
-  // The /proc of another PID namespace would name the wrong processes.
-  std::error_code error;
-  if (std::filesystem::read_symlink("/proc/self", error) !=
-      std::to_string(getpid())) {
-    return children;
-  }
+  if (!CanFindDescendants()) return children;
   for (const auto& entry : storage::EntriesOf("/proc")) {
     pid_t pid = 0;
     if (!absl::SimpleAtoi(entry.filename().string(), &pid)) continue;
@@ -43,6 +38,13 @@ std::map<pid_t, std::vector<Descendant>> ReadProcessTree() {
 }
 
 }  // namespace
+
+bool CanFindDescendants() {
+  // The /proc of another PID namespace would name the wrong processes.
+  std::error_code error;
+  return std::filesystem::read_symlink("/proc/self", error) ==
+         std::to_string(getpid());
+}
 
 bool SignalDescendants(pid_t root, int signal,
                        absl::FunctionRef<bool(const Descendant&)> is_meant) {

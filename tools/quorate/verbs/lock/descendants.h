@@ -16,6 +16,10 @@ struct Descendant {
   bool ancestor_ignores_sigint = false;  // one between it and the root
 };
 
+// Whether /proc shows this process's PID namespace. Otherwise the functions
+// below find no descendant.
+bool CanFindDescendants();
+
 // Returns whether any living descendant of `root` got the signal.
 bool SignalDescendants(pid_t root, int signal,
                        absl::FunctionRef<bool(const Descendant&)> is_meant);

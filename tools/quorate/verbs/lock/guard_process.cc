@@ -63,21 +63,29 @@ bool TransferRequest(Transfer direction, int socket, std::string& environment,
   return TransferAll(direction, socket, {environment.data(), size});
 }
 
+// Returns a new process group, whose leader has exited and is not yet reaped,
+// or -1. A command must not lead its group: `setsid JOB` would then fork, and
+// report success at once.
+[[gnu::noinline]] pid_t NewProcessGroup() {
+  const pid_t pid = vfork();
+  if (pid == 0) _exit(setpgid(0, 0));
+  return pid;
+}
+
 // Returns the child's pid, or -1. If the exec fails, the child writes errno to
 // `report_fd`. With fork(), copying our memory map would cost more than a short
 // command does.
 [[gnu::noinline]] pid_t SpawnCommand(char* const* argv, char* const* envp,
-                                     bool has_own_session, int input_fd,
-                                     int report_fd) {
+                                     pid_t group, int input_fd, int report_fd) {
   const pid_t parent = getpid();
   sigset_t none;
   sigemptyset(&none);
   const pid_t pid = vfork();
   if (pid != 0) return pid;
   prctl(PR_SET_PDEATHSIG, SIGKILL);
-  if (has_own_session) setsid();
   sigprocmask(SIG_SETMASK, &none, nullptr);
-  if (dup2(input_fd, STDIN_FILENO) >= 0 && getppid() == parent)
+  if ((group == 0 || setpgid(0, group) == 0) &&
+      dup2(input_fd, STDIN_FILENO) >= 0 && getppid() == parent)
     execvpe(argv[0], argv, envp);
   _exit(write(report_fd, &errno, sizeof(errno)) < 0 ? 126 : 127);
 }
@@ -91,10 +99,12 @@ Launch LaunchCommand(GuardPlan& plan, std::string& environment, Fd input) {
   for (size_t i = 0; i < environment.size(); i = environment.find('\0', i) + 1)
     envp.push_back(&environment[i]);
   envp.push_back(nullptr);
+  const pid_t group = plan.has_own_session ? NewProcessGroup() : 0;
+  if (group < 0) return {getpid(), -1, errno};
   int report[2];  // carries errno if the exec fails
   if (pipe2(report, O_CLOEXEC) != 0) return {getpid(), -1, errno};
-  const pid_t pid = SpawnCommand(argv.data(), envp.data(), plan.has_own_session,
-                                 input.get(), report[1]);
+  const pid_t pid =
+      SpawnCommand(argv.data(), envp.data(), group, input.get(), report[1]);
   int error = pid < 0 ? errno : 0;
   close(report[1]);
   if (read(report[0], &error, sizeof(error)) < 0) error = errno;
@@ -182,7 +192,8 @@ void RunGuard(pid_t parent, GuardPlan plan) {
   }
   KillDescendants(getpid(), launcher);
   if (launcher > 0) {
-    kill(launcher, SIGCONT);
+    // The launcher's death kills at least the command itself.
+    kill(launcher, CanFindDescendants() ? SIGCONT : SIGKILL);
     waitpid(launcher, nullptr, 0);
   }
   ReapChildren();

@@ -25,8 +25,9 @@ namespace quorate::tools {
 
 struct GuardPlan {
   std::vector<std::string> words;
-  bool has_own_session = false;  // of each command
-  int socket = -1;               // the launcher's end
+  // Whether the launcher has its own session, and each command its own group.
+  bool has_own_session = false;
+  int socket = -1;  // the launcher's end
 };
 
 struct Launch {
