@@ -183,7 +183,7 @@ def pause_leader(system, sizes):
 
 def herd(system: System, sizes: Sizes) -> dict[str, float]:
     """A thousand sessions read one znode of 900 kB, beside a small reader."""
-    # The generator first has to touch a buffer of that size for each session.
+    # The first replies fill the buffers of a thousand sockets.
     warm_up = "3s"
     reader = Background(system.load, *flags(
         sizes.seconds, op="get-local", sessions=1, outstanding=1, keys=1,

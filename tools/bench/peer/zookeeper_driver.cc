@@ -1,8 +1,11 @@
 #include "tools/bench/peer/zookeeper_driver.h"
 
+#include <arpa/inet.h>
+
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <cstring>
 #include <deque>
 #include <memory>
 #include <string>
@@ -28,6 +31,21 @@ constexpr int32_t kIgnoredXid = 1 << 30;
 constexpr int32_t kCloseXid = kIgnoredXid + 1;
 
 constexpr size_t kDeletesPerMulti = 200;
+
+// Shortens an incomplete reply to its header, and its length by as much. Only
+// headers are read, and a buffer for each session's whole reply would make the
+// generator's own memory the limit of large reads.
+void DropBody(std::string& partial) {
+  constexpr size_t kLengthAndHeaderBytes = 20;
+  if (partial.size() <= kLengthAndHeaderBytes) return;
+  uint32_t length = 0;
+  std::memcpy(&length, partial.data(), sizeof(length));
+  length = htonl(ntohl(length) -
+                 static_cast<uint32_t>(partial.size() - kLengthAndHeaderBytes));
+  std::memcpy(partial.data(), &length, sizeof(length));
+  partial.resize(kLengthAndHeaderBytes);
+  partial.shrink_to_fit();
+}
 
 class ZooKeeperDriver final : public Driver {
  public:
@@ -223,6 +241,7 @@ void ZooKeeperDriver::HandleMessages(Lane& lane) {
     if (!HandleMessage(lane, next->first) || lane.life != life) return;
   }
   lane.in.erase(0, done);
+  if (lane.ready) DropBody(lane.in);
 }
 
 bool ZooKeeperDriver::HandleMessage(Lane& lane, absl::string_view message) {
