@@ -191,11 +191,11 @@ absl::StatusOr<broker::SharedPin::Store> NewPinStore(
     // Beside a list of brokers, members that are all silent are only an outage.
     if (!members.endpoints.empty() && std::ranges::none_of(answers, is_of_id) &&
         (!answers.empty() || !all.BrokersSetting().IsSet())) {
-      const Setting brokers = all.BrokersSetting().IsSet()
-                                  ? all.BrokersSetting()
-                                  : all.DirectorySetting();
+      const Setting source = all.BrokersSetting().IsSet()
+                                 ? all.BrokersSetting()
+                                 : all.DirectorySetting();
       context.console().Warn(absl::StrCat("this command uses the brokers of ",
-                                          brokers.name, ", but no member in ",
+                                          source.name, ", but no member in ",
                                           all.MembersSetting().name,
                                           " has confirmed their ensemble"));
     }
