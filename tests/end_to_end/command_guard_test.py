@@ -231,7 +231,7 @@ class CommandGuardTest(unittest.TestCase):
         quorate.terminate()
         quorate.wait(timeout=60)
         # A wrapper such as `timeout --kill-after` does that for the second.
-        late_kill = "trap 'sleep 1.2; kill -9 $$' TERM;"
+        late_kill = "trap 'sleep 0.2; kill -9 $$' TERM;"
         ready = "echo $$ > pid; mv pid ready; sleep 600 & wait"
         quorate = self.start(words, script + late_kill + ready)
         self.await_command()

@@ -137,11 +137,12 @@ absl::Status CommandJobs::Run(const broker::Job& job) {
   if (!AwaitOwnEnd(job)) {
     // A script may be about to report that its child was killed.
     command_.Await(kSignalLag);
-    const bool has_ended_soon = command_.Stop(
-        kJobGrace, interrupt_->CameFromKeyboard(), [] { return false; });
+    const bool was_ending = command_.IsEnding();
+    command_.Stop(kJobGrace, interrupt_->CameFromKeyboard(),
+                  [] { return false; });
     // systemd stops the worker when the kernel kills a job for its memory, and
     // that job would return for ever. A later SIGKILL only answers the stop.
-    if (!has_ended_soon || command_.Poll() != 128 + SIGKILL) {
+    if (!was_ending || command_.Poll() != 128 + SIGKILL) {
       console_.Warn(absl::StrCat(NameOfMessage(job.record),
                                  " was interrupted, and will be run again"));
       return absl::CancelledError();
