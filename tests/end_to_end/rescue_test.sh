@@ -87,8 +87,9 @@ quorate create /after rescue > /dev/null
 expect 0 "" snapshot from-log "${data}" "${SCRATCH}/before" --before "${last}"
 
 # A client that remembers the old ensemble is told how to follow.
-expect 4 "was rescued or restored" get /data/1 --pin-file "${pin}"
-expect 4 "rm ${pin}" get /data/1 --pin-file "${pin}"
+rescued=$(quorate status --json | json_field endpoint | sed -n 1p)
+expect 4 "was rescued or restored*rm ${pin}" get /data/1 --pin-file "${pin}" --endpoints "${rescued}"
+expect 4 "if its ensemble was replaced: rm ${pin}" get /data/1 --pin-file "${pin}"
 rm "${pin}"
 expect 0 "v1" get /data/1 --pin-file "${pin}"
 
