@@ -91,10 +91,10 @@ find_new_controller() {
   [[ -n "${new}" && "${new}" != "${old}" ]]
 }
 within 120 find_new_controller
-# Who creates a topic now is told that it will lack a replica for ever.
+# The new controller creates topics, if their creator accepts fewer replicas.
 await 0 "\"broker\":${old},\"registered\":false" broker list --json
-await 0 "created after: 2 partitions*only 2 of 3 brokers" \
-  topic create after --partitions 2 --timeout 30s
+await 0 "created after: 2 partitions" \
+  topic create after --partitions 2 --replication-factor 2 --timeout 30s
 await 1 "TopicExists" topic create orders --partitions 6
 expect 0 "brokers at" cluster up
 await 0 "\"in_sync\":8" broker list --json

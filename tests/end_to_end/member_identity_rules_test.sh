@@ -24,7 +24,7 @@ quorate cluster export --dir "${other}" > "${SCRATCH}/declared"
 expect 4 "Pinned" cluster apply "${SCRATCH}/declared" --dry-run \
   --pin-file "${pin}" --dir "${other}"
 sed --in-place '/"ensemble_id"/d' "${SCRATCH}/declared"
-expect 4 "rule 1 (ensemble id)" cluster apply "${SCRATCH}/declared" --dry-run \
+expect 4 "rule 22*omit --dir" cluster apply "${SCRATCH}/declared" --dry-run \
   --pin-file "${pin}" --dir "${other}"
 expect 0 "" cluster apply "${SCRATCH}/declared" --dry-run --dir "${other}"
 

@@ -24,6 +24,11 @@ expect 1 "factor of 3*--replication-factor" topic create few --json --timeout 2s
 expect 1 "factor of 2*--replication-factor" topic create few --brokers "${first}" --timeout 2s
 expect 1 TopicExists topic create two
 
+echo "an address that may be a broker's draws a warning"
+expect 0 "" topic delete two
+expect 0 '{"warning":"only 1 of 2 brokers' topic create lone --json \
+  --brokers "${first},127.0.0.1:1"
+
 echo "it waits for them"
 quorate topic create all --timeout 2m &> "${SCRATCH}/created" &
 creator=$!

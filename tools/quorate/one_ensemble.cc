@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "coord/base/status_macros.h"
+#include "coord/client/error.h"
 #include "tools/common/failure.h"
 #include "tools/common/text.h"
 #include "tools/common/words.h"
@@ -38,10 +39,13 @@ std::string ClaimOf(const EnsembleName& name) {
 
 absl::Status RefusalOf(const EnsembleName& one, const EnsembleName& other,
                        const std::string& reason) {
-  return WithHint(PinnedError(absl::StrCat(
-                      reason, ". A command never chooses between them, so ",
-                      one.remedy, ", or ", other.remedy)),
-                  "");
+  return WithHint(
+      client::MakeError(
+          absl::StatusCode::kFailedPrecondition,
+          absl::StrCat(reason, ". A command never chooses between them, so ",
+                       one.remedy, ", or ", other.remedy),
+          {.kind = "Pinned", .rule = 22, .rule_name = "clients remember"}),
+      "");
 }
 
 // Appends `name`, unless it disagrees with one of `names`.
