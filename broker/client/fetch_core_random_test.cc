@@ -433,6 +433,25 @@ TEST(FetchCoreTest, APartitionKeepsItsShareOfTheTotalAndFetchesTheRestLater) {
   EXPECT_EQ(core.TakeOutput(0).calls.at(0).partitions.at(0).offset, 11);
 }
 
+TEST(FetchCoreTest, AnIdlePartitionLeavesItsShareToTheOthers) {
+  const Record record = {.value = std::string(100, 'v')};
+  FetchCore core({.max_total_bytes = 100 * EncodedSize(record)}, 1);
+  ClusterImage image = *OnePartition();
+  std::vector<PartitionState>& states = image.topics["t"].partitions;
+  states.resize(50, PartitionState(states[0]));
+  std::map<TopicPartition, std::optional<int64_t>> starts;
+  for (int32_t i = 0; i < 50; ++i) starts[{"t", i}] = 0;
+  core.Assign(starts);
+  core.OnImage(std::make_shared<const ClusterImage>(image), 0);
+  std::vector<FetchAnswer> answers(50);
+  core.OnFetched(core.TakeOutput(0).calls.at(0).id, absl::OkStatus(), answers,
+                 0);
+  answers[0].batches = *EncodeBatch({}, std::vector<Record>(40, record));
+  core.OnFetched(core.TakeOutput(0).calls.at(0).id, absl::OkStatus(), answers,
+                 0);
+  EXPECT_EQ(core.TakeRecords(100).size(), 40u);
+}
+
 TEST(FetchCoreTest, ARecordThatExceedsTheTotalStopsAllFetchesUntilItIsTaken) {
   FetchCore core({.max_total_bytes = 100}, 1);
   core.Assign({{{"t", 0}, 0}, {{"t", 1}, 0}});
