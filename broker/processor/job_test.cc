@@ -68,7 +68,8 @@ class TestWorker : public JobHandler {
     RunOptions options = {.retry_ms = retry_ms,
                           .jobs = this,
                           .follows_group = follows_group,
-                          .on_queue_outage = on_queue_outage};
+                          .on_queue_outage = on_queue_outage,
+                          .only_commits = only_commits};
     options.consumer.client = {.bootstrap = cluster_.Addresses()};
     options.consumer.topics = {"t"};
     options.consumer.session_timeout_ms = 2'000;
@@ -96,6 +97,7 @@ class TestWorker : public JobHandler {
   };
   int64_t retry_ms = 1;
   bool follows_group = false;
+  bool only_commits = false;
   std::function<void(const absl::Status&)> on_queue_outage;
   Runs runs;
   std::atomic<bool> has_waited = false;
@@ -365,6 +367,18 @@ TEST_F(JobTest, AnIdleWorkerLeavesCheckpointsToTheOneThatWrites) {
   int steps = 0;
   ASSERT_EQ(idle.RunUntil([&] { return ++steps > 3; }), absl::OkStatus());
   EXPECT_EQ(std::filesystem::file_size(options_.path), size);
+}
+
+TEST_F(JobTest, AWorkerThatOnlyCommitsStartsNoJob) {
+  Send(0, "a");
+  TestWorker worker(cluster_, options_);
+  ASSERT_EQ(worker.Finish(1), absl::OkStatus());
+  // As after a crash, the group lacks the finished job.
+  ResetGroup(cluster_, 0);
+  Send(0, "b");
+  worker.only_commits = true;
+  ASSERT_EQ(worker.RunUntilCommitted(0, 1), absl::OkStatus());
+  EXPECT_EQ(worker.runs, Runs{"a1"});
 }
 
 TEST_F(JobTest, KeepingAliveTakesNoRecord) {
