@@ -67,14 +67,15 @@ class CommandGuardTest(unittest.TestCase):
             "--attempts", "2", "--until-end"
         ]
 
-    def start(self, words: list[str], script: str) -> subprocess.Popen[bytes]:
+    def start(self, words: list[str], script: str,
+              *wrapper: str) -> subprocess.Popen[bytes]:
         """Starts quorate in a session of its own, with a terminal."""
         self.keyboard, terminal = pty.openpty()
         self.addCleanup(os.close, self.keyboard)
         self.addCleanup(os.close, terminal)
         quorate = subprocess.Popen([
-            "env", "--default-signal=INT", "setsid", "--ctty", QUORATE, *words,
-            "--", "sh", "-c", PRELUDE + script
+            "env", "--default-signal=INT", "setsid", "--ctty", *wrapper,
+            QUORATE, *words, "--", "sh", "-c", PRELUDE + script
         ],
                                    cwd=self.folder,
                                    stdin=terminal)
@@ -210,6 +211,22 @@ class CommandGuardTest(unittest.TestCase):
         script = "(sleep 0.1; echo why > log) & exit 3"
         self.assertEqual(self.start(self.lock(), script).wait(60), 3)
         self.assertEqual(self.log(), ["why"])
+        (self.folder / "log").unlink()
+        self.assertEqual(self.start(self.worker(), script).wait(60), 0)
+        self.assertEqual(self.log(), ["why"])
+
+    def test_a_job_that_cannot_be_stopped_does_not_run_twice_at_once(
+            self) -> None:
+        words = self.worker()
+        # As under sudo, this worker may not signal its job. It cannot end its
+        # guard either, so it never exits.
+        self.start(
+            words, "echo $$ > pid; mv pid ready; sleep 3; echo first >> log",
+            "strace", "--output=/dev/null", "--inject=kill:error=EPERM")
+        guard = parent_of(parent_of(self.await_command()))
+        os.kill(parent_of(guard), signal.SIGTERM)
+        self.assertEqual(self.start(words, "echo second >> log").wait(60), 0)
+        self.assertEqual(self.log(), ["first", "second"])
 
     def test_ctrl_c_reaches_a_job_as_sigint(self) -> None:
         quorate = self.start(

@@ -12,6 +12,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "absl/time/clock.h"
 #include "coord/base/status_macros.h"
 #include "coord/runtime/monotonic_clock.h"
 #include "tools/common/failure.h"
@@ -27,6 +28,8 @@ constexpr absl::Duration kJobTick = absl::Milliseconds(100);
 constexpr absl::Duration kJobGrace = absl::Seconds(5);
 // systemd signals every process, and may reach the command before us.
 constexpr absl::Duration kSignalLag = absl::Milliseconds(20);
+// The logger of a failed job may need a moment to finish.
+constexpr int64_t kLeftoversMs = 1'000;
 // Linux's limit on one NAME=VALUE, including the zero at its end.
 constexpr size_t kMaxVariableBytes = 128 << 10;
 
@@ -126,6 +129,13 @@ bool CommandJobs::AwaitOwnEnd(const broker::Job& job) {
   return command_.Poll() != 128 + SIGTERM || !interrupt_->Wait(kSignalLag);
 }
 
+void CommandJobs::AwaitProcesses(const broker::Job& job, int64_t deadline_ms) {
+  while (command_.IsAtWork() && MonotonicMs() < deadline_ms) {
+    job.keep_alive();
+    absl::SleepFor(kSignalLag);
+  }
+}
+
 absl::Status CommandJobs::Run(const broker::Job& job) {
   if (interrupt_->HasCome()) return absl::CancelledError();
   ASSIGN_OR_RETURN(const Fd input, FileInMemory(job.record.record.value));
@@ -140,6 +150,13 @@ absl::Status CommandJobs::Run(const broker::Job& job) {
     const bool was_ending = command_.IsEnding();
     command_.Stop(kJobGrace, interrupt_->CameFromKeyboard(),
                   [] { return false; });
+    // If we left now, another worker could run the message beside this job.
+    if (command_.IsAtWork()) {
+      console_.Warn(absl::StrCat("no permission to stop the job for ",
+                                 NameOfMessage(job.record),
+                                 "; waiting until it ends"));
+      AwaitProcesses(job, INT64_MAX);
+    }
     // systemd stops the worker when the kernel kills a job for its memory, and
     // that job would return for ever. A later SIGKILL only answers the stop.
     if (!was_ending || command_.Poll() != 128 + SIGKILL) {
@@ -151,6 +168,7 @@ absl::Status CommandJobs::Run(const broker::Job& job) {
   RETURN_IF_ERROR(command_.CheckGuard());
   const int code = *command_.Poll();
   if (code == 0) return absl::OkStatus();
+  AwaitProcesses(job, MonotonicMs() + kLeftoversMs);
   // Its next attempt must not overlap with what is left of this one.
   command_.KillLatestRun();
   // Otherwise `| head` would turn all remaining messages into dead letters.
