@@ -59,11 +59,15 @@ expect 5 missing/pin create /once --dir real --pin-file missing/pin
 expect 5 missing/pin lock /once --dir real --pin-file missing/pin -- touch ran
 # Not even root can lock this pin.
 cp "real pin" fixed-pin && mkdir fixed-pin.lock
-expect 5 fixed-pin create /once --dir real --pin-file fixed-pin
+expect 0 "was not updated" create /pinned --dir real --pin-file fixed-pin
+expect 0 "leading*was not updated" elect /pinned --dir real --pin-file fixed-pin -- echo leading
+expect 4 Pinned create /once --endpoints "${member[practice]}" --pin-file fixed-pin
 expect 0 "${member[real]}" member list --dir real --pin-file fixed-pin
 expect 0 "real*was not updated" get /config --dir real --pin-file fixed-pin
 expect 1 NoNode stat /once --dir real
 [[ ! -e ran ]] || fail "the command has run although the pin file was refused"
+mkdir unreadable && echo damaged > unreadable/cluster.json
+expect 5 "omit --dir" get /config --dir unreadable --endpoints "${member[real]}"
 
 echo "a declaration is one more name"
 quorate cluster export --dir real > real.json

@@ -95,8 +95,8 @@ absl::Status SavePin(const std::string& path, const client::Pin& pin) {
   return WriteFileAtomically(path, FormatPin(raised), FileAccess::kShared);
 }
 
-absl::Status CheckCanSavePin(const std::string& path) {
-  if (path.empty()) return absl::OkStatus();
+absl::Status CheckCanCreatePin(const std::string& path) {
+  if (path.empty() || FileExists(path)) return absl::OkStatus();
   RETURN_IF_ERROR(LockPin(path).status());
   return CheckCanWrite(path);
 }

@@ -30,9 +30,10 @@ absl::StatusOr<client::Pin> LoadPin(const std::string& path);
 // ensemble by now. Local: it cannot be written.
 absl::Status SavePin(const std::string& path, const client::Pin& pin);
 
-// Returns a Local error if SavePin() cannot be expected to work, so that a
-// command fails before it has any effect. OK if `path` is empty.
-absl::Status CheckCanSavePin(const std::string& path);
+// Returns a Local error if the file is missing and cannot be created, so that a
+// command fails before it has any effect. An existing pin protects the command
+// even if it cannot be raised. OK if `path` is empty.
+absl::Status CheckCanCreatePin(const std::string& path);
 
 // For a client of the brokers, which sees no zxid. Creates the file if there is
 // none, and warns if that fails. Returns the ensemble to use: `ensemble_id`,
