@@ -36,8 +36,7 @@ constexpr char kWipedInTurnHint[] =
     "a founder that has heard of an ensemble only joins it, so start that "
     "ensemble's members. Only if it is gone for good, restore a backup (see "
     "docs/recovery.md), or restart the joining founders with empty "
-    "directories, "
-    "and repeat this command";
+    "directories, and repeat this command";
 
 // The answers, sorted by what each endpoint is.
 struct InitRoles {
