@@ -433,23 +433,30 @@ TEST(FetchCoreTest, APartitionKeepsItsShareOfTheTotalAndFetchesTheRestLater) {
   EXPECT_EQ(core.TakeOutput(0).calls.at(0).partitions.at(0).offset, 11);
 }
 
-TEST(FetchCoreTest, AnIdlePartitionLeavesItsShareToTheOthers) {
+TEST(FetchCoreTest, ABusyPartitionUsesTheReserveButStarvesNoLaterOne) {
+  constexpr int32_t kCount = 50;
+  constexpr size_t kBatchRecords = 150;
   const Record record = {.value = std::string(100, 'v')};
-  FetchCore core({.max_total_bytes = 100 * EncodedSize(record)}, 1);
+  FetchCore core({.max_total_bytes = 1'000 * EncodedSize(record)}, 1);
   ClusterImage image = *OnePartition();
   std::vector<PartitionState>& states = image.topics["t"].partitions;
-  states.resize(50, PartitionState(states[0]));
+  states.resize(kCount, PartitionState(states[0]));
   std::map<TopicPartition, std::optional<int64_t>> starts;
-  for (int32_t i = 0; i < 50; ++i) starts[{"t", i}] = 0;
+  for (int32_t i = 0; i < kCount; ++i) starts[{"t", i}] = 0;
   core.Assign(starts);
   core.OnImage(std::make_shared<const ClusterImage>(image), 0);
-  std::vector<FetchAnswer> answers(50);
-  core.OnFetched(core.TakeOutput(0).calls.at(0).id, absl::OkStatus(), answers,
-                 0);
-  answers[0].batches = *EncodeBatch({}, std::vector<Record>(40, record));
-  core.OnFetched(core.TakeOutput(0).calls.at(0).id, absl::OkStatus(), answers,
-                 0);
-  EXPECT_EQ(core.TakeRecords(100).size(), 40u);
+  // A backlog arrives in one partition after another, and nothing is taken.
+  for (int32_t i = 0; i < kCount - 5; ++i) {
+    const FetchOutput output = core.TakeOutput(0);
+    ASSERT_EQ(output.calls.size(), 1u) << "partition " << i << " starves";
+    std::vector<FetchAnswer> answers(output.calls[0].partitions.size());
+    answers[0].batches =
+        *EncodeBatch({}, std::vector<Record>(kBatchRecords, record));
+    core.OnFetched(output.calls[0].id, absl::OkStatus(), answers, 0);
+  }
+  core.TakeRecords(2'000);
+  EXPECT_EQ(core.TakeOutput(0).calls.at(0).partitions.at(0).offset,
+            int64_t{kBatchRecords});
 }
 
 TEST(FetchCoreTest, ARecordThatExceedsTheTotalStopsAllFetchesUntilItIsTaken) {
