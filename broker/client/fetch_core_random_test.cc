@@ -1,6 +1,7 @@
 // FetchCore against leaders that move, answers that are lost, late or in
 // another order, and a user who seeks, in many small runs from seeds.
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -433,18 +434,22 @@ TEST(FetchCoreTest, APartitionKeepsItsShareOfTheTotalAndFetchesTheRestLater) {
   EXPECT_EQ(core.TakeOutput(0).calls.at(0).partitions.at(0).offset, 11);
 }
 
+void AssignPartitions(int32_t count, FetchCore& core) {
+  ClusterImage image = *OnePartition();
+  std::vector<PartitionState>& states = image.topics["t"].partitions;
+  states.resize(count, PartitionState(states[0]));
+  std::map<TopicPartition, std::optional<int64_t>> starts;
+  for (int32_t i = 0; i < count; ++i) starts[{"t", i}] = 0;
+  core.Assign(starts);
+  core.OnImage(std::make_shared<const ClusterImage>(image), 0);
+}
+
 TEST(FetchCoreTest, ABusyPartitionUsesTheReserveButStarvesNoLaterOne) {
   constexpr int32_t kCount = 50;
   constexpr size_t kBatchRecords = 150;
   const Record record = {.value = std::string(100, 'v')};
   FetchCore core({.max_total_bytes = 1'000 * EncodedSize(record)}, 1);
-  ClusterImage image = *OnePartition();
-  std::vector<PartitionState>& states = image.topics["t"].partitions;
-  states.resize(kCount, PartitionState(states[0]));
-  std::map<TopicPartition, std::optional<int64_t>> starts;
-  for (int32_t i = 0; i < kCount; ++i) starts[{"t", i}] = 0;
-  core.Assign(starts);
-  core.OnImage(std::make_shared<const ClusterImage>(image), 0);
+  AssignPartitions(kCount, core);
   // A backlog arrives in one partition after another, and nothing is taken.
   for (int32_t i = 0; i < kCount - 5; ++i) {
     const FetchOutput output = core.TakeOutput(0);
@@ -455,8 +460,34 @@ TEST(FetchCoreTest, ABusyPartitionUsesTheReserveButStarvesNoLaterOne) {
     core.OnFetched(output.calls[0].id, absl::OkStatus(), answers, 0);
   }
   core.TakeRecords(2'000);
-  EXPECT_EQ(core.TakeOutput(0).calls.at(0).partitions.at(0).offset,
-            int64_t{kBatchRecords});
+  const FetchOutput next = core.TakeOutput(0);
+  EXPECT_EQ(
+      std::ranges::count(next.calls.at(0).partitions, int64_t{kBatchRecords},
+                         &FetchCall::Wanted::offset),
+      1);
+}
+
+TEST(FetchCoreTest, WithLargeRecordsEveryPartitionGetsItsTurns) {
+  constexpr int32_t kCount = 20;
+  const Record record = {.value = std::string(100, 'v')};
+  FetchCore core({.max_total_bytes = 4 * EncodedSize(record)}, 1);
+  AssignPartitions(kCount, core);
+  // The broker has room for one batch, and begins one place further each time.
+  size_t rotation = 0;
+  std::vector<int> turns(kCount);
+  for (int job = 0; job < 100 * kCount; ++job) {
+    for (FetchOutput output = core.TakeOutput(0); !output.calls.empty();
+         output = core.TakeOutput(0)) {
+      const FetchCall& call = output.calls[0];
+      std::vector<FetchAnswer> answers(call.partitions.size());
+      const size_t at = rotation++ % answers.size();
+      answers[at].batches = *EncodeBatch({}, {record});
+      StampBatch(&answers[at].batches, call.partitions[at].offset, 1);
+      core.OnFetched(call.id, absl::OkStatus(), answers, 0);
+    }
+    ++turns[core.TakeRecords(1).at(0).partition.partition];
+  }
+  EXPECT_GT(std::ranges::min(turns), 25);
 }
 
 TEST(FetchCoreTest, ARecordThatExceedsTheTotalStopsAllFetchesUntilItIsTaken) {
