@@ -51,8 +51,7 @@ quorate cert init other
 quorate cert issue operator:eve --ca other
 as other operator-eve
 expect 1 "operator:eve is not accepted: expected a signature" get /a "${tls[@]}"
-expect 3 "not signed by a CA in --tls-ca" \
-  get /a --tls-ca other/ca.pem --timeout 1s
+expect 3 "not signed by a CA in --tls-ca" get /a --tls-ca other/ca.pem
 
 quorate cert issue operator:old --ca "${ca}" --valid-for 1s
 as "${ca}" operator-old
