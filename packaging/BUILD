@@ -79,7 +79,7 @@ done
 env --chdir="$$root" DPKG_DEB_COMPRESSOR_TYPE=gzip DPKG_DEB_COMPRESSOR_LEVEL=1 \
   packaging/make_debs.sh "$$root/debs" 0123456789ab > /dev/null
 tar --create --file=$@ --directory="$$root" --owner=0 --group=0 debs""",
-    visibility = ["//tests/end_to_end:__pkg__"],
+    visibility = ["//tests/end_to_end/manual:__pkg__"],
 )
 
 sh_test(
