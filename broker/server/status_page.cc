@@ -62,6 +62,12 @@ void AddData(const StatusFacts& facts, Page& page) {
   page.Gauge("quorate_broker_set_aside_bytes",
              "Size of the logs that the broker has set aside, in bytes.",
              facts.set_aside_bytes);
+  if (facts.disk_free_bytes) {
+    page.Gauge("quorate_broker_disk_free_bytes",
+               "Free space on the file system of the broker's directory, in "
+               "bytes.",
+               *facts.disk_free_bytes);
+  }
   page.Counter("quorate_broker_records_in_total",
                "Number of records appended for producers.",
                facts.traffic.records_in);

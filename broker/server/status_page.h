@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "broker/data/data_options.h"
@@ -28,6 +29,7 @@ struct StatusFacts {
   uint64_t offline_replicas = 0;
   uint64_t set_aside_bytes = 0;
   Traffic traffic = {};
+  std::optional<uint64_t> disk_free_bytes = {};
   int64_t certificate_expiry = 0;  // in Unix time; 0 without TLS
 };
 

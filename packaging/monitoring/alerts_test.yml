@@ -163,6 +163,8 @@ tests:
       - {series: 'quorate_history_bytes{job="quorate",instance="a"}', values: 0x40}
       - {series: 'quorate_history_bytes{job="quorate",instance="b"}', values: 0x40}
       - {series: 'quorate_history_bytes{job="quorate",instance="c"}', values: 900000000x40}
+      - {series: 'quorate_broker_disk_free_bytes{job="quorate",instance="d"}', values: 1000000000x40}
+      - {series: 'quorate_broker_disk_free_bytes{job="quorate",instance="e"}', values: 2000000000x40}
     alert_rule_test:
       - {alertname: QuorateDiskLow, eval_time: 0m}
       - alertname: QuorateDiskLow
@@ -171,6 +173,10 @@ tests:
           - exp_labels: {job: quorate, instance: a, severity: warning}
             exp_annotations:
               summary: a has less than 1 GiB of disk left.
+              description: Free or add space before writes are refused.
+          - exp_labels: {job: quorate, instance: d, severity: warning}
+            exp_annotations:
+              summary: d has less than 1 GiB of disk left.
               description: Free or add space before writes are refused.
 
   - interval: 1m
