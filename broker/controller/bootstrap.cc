@@ -137,8 +137,9 @@ absl::Status MissingZnodeError(absl::string_view path,
       ", asked at ", session.endpoint(),
       ". First check --endpoints, which may lead to the wrong ensemble; if so, "
       "format an empty directory at the right one. If the ensemble is right "
-      "and this cluster is new, create the znodes: brokerd --format "
-      "--bootstrap. If it is not new, they were deleted, and cannot be "
+      "and this cluster is new, create the znodes with `brokerd --format "
+      "--bootstrap`, and then start this broker again. If it is not new, they "
+      "were deleted, and cannot be "
       "recreated safely. Keep the "
       "brokers' directories, which still hold the records, and follow \"The "
       "brokers' znodes were deleted\" in docs/recovery.md. `quorate broker "

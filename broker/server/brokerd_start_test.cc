@@ -106,6 +106,7 @@ TEST_F(BrokerdStartTest, OnlyADirectoryWithoutAClusterBootstraps) {
   ASSERT_EQ(first.Format(), 0);
   first.Start();
   ExpectEnd(first.process(), 5, "First check --endpoints");
+  ExpectEnd(first.process(), 5, "then start this broker again");
   ASSERT_EQ(first.Format({"--bootstrap"}), 0) << first.process().Stderr();
   ASSERT_EQ(first.Format({"--bootstrap"}), 0) << first.process().Stderr();
   ASSERT_EQ(second.Format({"--bootstrap"}), 0);
@@ -119,6 +120,14 @@ TEST_F(BrokerdStartTest, OnlyADirectoryWithoutAClusterBootstraps) {
     ExpectEnd(broker->process(), 5, "znodes were deleted");
   }
   EXPECT_TRUE(client::IsError(session_->Exists(kRootPath).status(), "NoNode"));
+}
+
+TEST_F(BrokerdStartTest, ReportsTheFreeSpaceOfItsDisk) {
+  TestBroker broker(1, ensemble_.endpoints());
+  ASSERT_EQ(broker.Format({"--bootstrap"}), 0);
+  broker.Start();
+  ASSERT_TRUE(broker.WaitUntilReady()) << broker.process().Stderr();
+  EXPECT_GT(broker.Metric("quorate_broker_disk_free_bytes"), 0);
 }
 
 TEST_F(BrokerdStartTest, NoControllerEpochIsNotZero) {

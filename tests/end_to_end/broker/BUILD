@@ -10,6 +10,7 @@ script_tests({
     "maintenance": BROKERD + ["slow_link.py"],
     "moved_broker": BROKERD,
     "produce_consume": BROKERD,
+    "repeated_format": BROKERD,
     "replica_count": BROKERD,
     "set_aside_logs": BROKERD,
     "stale_endpoints": BROKERD,
