@@ -381,6 +381,12 @@ class HelmTest(ReleaseTest):
         self.deploy(networkPolicy={"clientsFrom": [other]})
         self.assertEqual(sources_for(2181), [own, other])
         self.assertNotIn(other, sources_for(7400))
+        exposed = {"type": "NodePort"}
+        self.deploy(service=exposed, networkPolicy={"clientsFrom": [other]})
+        self.assertEqual(sources_for(2181), [own, other])
+        self.deploy(service=exposed, networkPolicy={"clientsFrom": []})
+        self.assertEqual(sources_for(2181), ["all"])
+        self.assertNotIn("all", sources_for(7400))
 
     def test_members_of_0_3_0_must_stop_before_an_upgrade(self):
         self.deploy()

@@ -67,7 +67,9 @@ networkPolicy:
   # Who else may reach port 7400, such as {podSelector: {matchLabels: {app: a}}}.
   grpcFrom: []
   # Who else may reach the clients' ports, such as {namespaceSelector: {}} for
-  # all pods, or {ipBlock: {cidr: 10.0.0.0/8}} for clients outside the cluster.
+  # all pods, or {ipBlock: {cidr: 10.0.0.0/8}} for clients outside the cluster,
+  # which must cover the nodes too. While this is empty, a Service of the type
+  # LoadBalancer or NodePort opens those ports to every source.
   clientsFrom: []
 
 # A ServiceMonitor and the alert rules, for the Prometheus operator.

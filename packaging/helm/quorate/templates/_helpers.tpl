@@ -163,3 +163,10 @@ volumeMounts: {{- include "quorate.mounts" (list . "operator-tls") | nindent 2 }
 {{- $isNeeded := and (not .Values.tls.memberSecret) (or $policy.grpcFrom (not $isOffered)) }}
 {{- if or $policy.enabled (and (kindIs "invalid" $policy.enabled) $isNeeded) }}true{{ end }}
 {{- end }}
+
+{{/* These types of Service invite clients from outside, whose addresses the
+chart cannot know. */}}
+{{- define "quorate.admitsAllClients" }}
+{{- $isExposed := has (.Values.service | default dict).type (list "LoadBalancer" "NodePort") }}
+{{- if and $isExposed (not (.Values.networkPolicy | default dict).clientsFrom) }}true{{ end }}
+{{- end }}

@@ -26,9 +26,11 @@ spec:
         - {port: 2181}
         - {port: 1, endPort: 7399}
         - {port: 7403, endPort: 65535}
+      {{- if not (include "quorate.admitsAllClients" .) }}
       from:
         - podSelector: {}
         {{- range $policy.clientsFrom }}
         - {{ toJson . }}
         {{- end }}
+      {{- end }}
 {{- end }}
