@@ -7,7 +7,7 @@
 
 namespace quorate {
 
-inline constexpr char kVersion[] = "0.25.0";
+inline constexpr char kVersion[] = "0.26.0";
 
 }  // namespace quorate
 
