@@ -23,6 +23,7 @@ void Remove(Harness& harness, int leader, int member) {
   change.change_id = 7;
   change.expected_version = 1;
   change.remove = {MemberId{static_cast<uint64_t>(member)}};
+  change.allow_fewer = true;
   ASSERT_EQ(harness.member(leader).ChangeMembership(change).outcome,
             Outcome::kAccepted);
   harness.Advance(2'000);

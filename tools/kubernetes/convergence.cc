@@ -87,8 +87,10 @@ Proposals ProposeChanges(const Pod& pod, const Wanted& wanted,
                       -silent_ms);
   });
   for (const MemberInfo* member : leaving) {
-    AddProposal(members, "remove " + NameMember(*member), proposals)
-        .add_remove(member->id());
+    auto& request =
+        AddProposal(members, "remove " + NameMember(*member), proposals);
+    request.add_remove(member->id());
+    request.set_allow_fewer(true);  // The operator has named the number.
   }
   return proposals;
 }

@@ -101,6 +101,7 @@ TEST(ConvergenceTest, ABadLimitDoesNotPreventScalingBelowTheFloor) {
   EXPECT_THAT(std::string(proposals.bad_limit.message()), HasSubstr("dead"));
   EXPECT_EQ(proposals.changes.front().request.limits().min_voters(), 1);
   EXPECT_THAT(proposals.changes.back().description, StartsWith("remove"));
+  EXPECT_TRUE(proposals.changes.back().request.allow_fewer());
 }
 
 class FakeApi : public Api {

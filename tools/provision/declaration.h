@@ -41,6 +41,8 @@ struct Declaration {
   // learners stay. A declared voter that has not joined still holds back
   // removals.
   bool voters_only = false;
+  // Voters that are up may leave although fewer than three remain (rule 17).
+  bool allow_fewer = false;
 
   size_t VoterCount() const;
   bool operator==(const Declaration&) const = default;

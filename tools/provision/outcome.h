@@ -33,6 +33,12 @@ struct Retry {
 // Returns nothing unless `failure` is a refusal that time may end.
 std::optional<Retry> RetryAfterRefusal(const absl::Status& failure);
 
+// Rule 17 counts a voter as up for a moment after it has stopped. Returns how
+// long to wait before asking again, or nothing if `refusal` is final because
+// the leader has heard that voter since the first refusal, `elapsed` ago.
+std::optional<absl::Duration> PauseForStoppedVoter(
+    const coord::v1::ErrorDetail& refusal, absl::Duration elapsed);
+
 // The answer to a change whose result `members` have already.
 coord::v1::ChangeMembershipResponse AlreadyMade(
     const coord::v1::MembersResponse& members);

@@ -16,6 +16,33 @@
 namespace quorate::tools {
 namespace {
 
+TEST(PauseForStoppedVoter, EndsOnceTheLeaderHasHeardTheVoterAgain) {
+  const struct {
+    uint32_t rule;
+    const char* number;
+    int64_t age_ms, elapsed_ms;
+    bool asks_again;
+  } cases[] = {
+      {17, "contact_age_ms", 0, 0, true},
+      {17, "contact_age_ms", 90, 400, false},
+      {17, "contact_age_ms", 250, 400, true},  // a late packet
+      {17, "contact_age_ms", 30'050, 30'000, true},
+      {17, "min_voters", 3, 0, false},
+      {12, "contact_age_ms", 0, 0, false},
+  };
+  for (const auto& each : cases) {
+    coord::v1::ErrorDetail refusal;
+    refusal.set_rule(each.rule);
+    coord::v1::Number& number = *refusal.add_numbers();
+    number.set_name(each.number);
+    number.set_value(each.age_ms);
+    EXPECT_EQ(PauseForStoppedVoter(refusal, absl::Milliseconds(each.elapsed_ms))
+                  .has_value(),
+              each.asks_again)
+        << &each - cases;
+  }
+}
+
 class JointStepTest : public testing::Test {
  protected:
   using Ids = std::vector<uint64_t>;

@@ -44,6 +44,7 @@ class Offers {
   // True: it may be made, and nothing else is to be offered.
   bool Offer(MembershipChange change) {
     change.change_id = kSomeChangeId;
+    change.allow_fewer = true;  // The target has been judged as a whole.
     change.expected_version = facts_.configuration->version();
     const AdmissionDecision decision =
         consensus::DecideAdmission(change, facts_);

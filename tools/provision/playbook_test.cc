@@ -181,6 +181,18 @@ TEST(Playbook, StopsAtADeadVoterAndCanReplaceOrRemoveIt) {
   });
 }
 
+TEST(Playbook, AShortenedFileChangesNothingUnlessItIsAllowed) {
+  OnManySites([](Site& site) {
+    Declaration declaration =
+        site.Declare(Sequence(1, 1 + site.random.Below(2)));
+    EXPECT_THAT(site.Apply(declaration).ToString(),
+                testing::HasSubstr("--allow-fewer"));
+    ASSERT_THAT(site.sim.configuration().removed(), testing::IsEmpty());
+    declaration.allow_fewer = true;
+    site.ExpectApplies(declaration);
+  });
+}
+
 TEST(Playbook, AnElectionMakesNoRunningMachineLookSilent) {
   OnManySites([](Site& site) {
     bool elect = false;
@@ -425,6 +437,7 @@ TEST(Playbook, OneSlowPollDoesNotHideAFinishedChange) {
   coord::v1::ChangeMembershipRequest removal;
   removal.set_change_id(7);
   removal.add_remove(site.sim.leader());
+  removal.set_allow_fewer(true);
   ASSERT_FALSE(site.sim.Change(removal).value().has_refusal());
   // The first poll takes a minute, and ends between two leaders.
   int calls = 0;

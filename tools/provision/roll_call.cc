@@ -8,8 +8,6 @@
 namespace quorate::tools {
 
 absl::StatusOr<EnsembleView> RollCall::View() {
-  // The last messages of a machine may reach the leader after its death.
-  constexpr absl::Duration kInFlight = absl::Milliseconds(200);
   constexpr absl::Duration kTimeToAnswer = absl::Seconds(1);
   // Elections in quick succession must not hold up the caller.
   const absl::Time deadline = ensemble_.Now() + 5 * kTimeToAnswer;
@@ -19,9 +17,9 @@ absl::StatusOr<EnsembleView> RollCall::View() {
     ASSIGN_OR_RETURN(const auto members, ensemble_.Look());
     if (!first_answer_) first_answer_ = ensemble_.Now();
     const absl::Duration elapsed = asked - *first_answer_;
-    ASSIGN_OR_RETURN(
-        EnsembleView view,
-        ViewOf(members, absl::ToInt64Milliseconds(elapsed - kInFlight)));
+    ASSIGN_OR_RETURN(EnsembleView view,
+                     ViewOf(members, absl::ToInt64Milliseconds(
+                                         elapsed - kLastMessagesInFlight)));
     // A new leader has not heard the healthy machines yet either.
     const absl::Duration leading =
         absl::Milliseconds(view.facts.now_ms - view.facts.leader_since_ms);

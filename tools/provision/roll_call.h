@@ -16,6 +16,10 @@
 
 namespace quorate::tools {
 
+// The last messages of a machine may reach the leader this long after its
+// death.
+inline constexpr absl::Duration kLastMessagesInFlight = absl::Milliseconds(200);
+
 class RollCall {
  public:
   // `ensemble` must outlive it.

@@ -16,6 +16,7 @@
 #include "coord/base/ids.h"
 #include "coord/base/lineage.h"
 #include "coord/base/status_macros.h"
+#include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/limits.h"
 #include "coord/consensus/membership/rule.h"
@@ -307,6 +308,28 @@ std::vector<std::string> NewcomersOf(const Declaration& declaration,
     }
   }
   return addresses;
+}
+
+absl::Status CheckEnoughVotersStay(const TargetMembers& target,
+                                   const EnsembleView& view) {
+  int64_t present = 0;
+  int64_t down_and_unwanted = 0;
+  for (const Machine& machine : view.machines) {
+    if (!machine.voter || machine.leaving) continue;
+    ++present;
+    const MemberId id{machine.id};
+    const bool is_up =
+        machine.heard &&
+        consensus::IsUp(FactsOf(view.facts, id), view.configuration().limits(),
+                        view.facts.now_ms);
+    if (!is_up && std::ranges::count(target, id, &TargetMember::id) == 0)
+      ++down_and_unwanted;
+  }
+  const int64_t wanted = std::ranges::count(target, true, &TargetMember::voter);
+  const auto refusal = consensus::CheckThreeVotersRemain(present, wanted);
+  if (!refusal || wanted >= present - down_and_unwanted)
+    return absl::OkStatus();
+  return RuleError(refusal->rule, refusal->reason);
 }
 
 absl::StatusOr<TargetMembers> Resolve(const Declaration& declaration,

@@ -48,6 +48,11 @@ absl::StatusOr<TargetMembers> Resolve(const Declaration& declaration,
                                       const Answers& answers,
                                       const std::set<MemberId>& removals = {});
 
+// Rule 17 for all steps together, so that no run stops halfway. Ask only before
+// the first step: two voters are replaced by way of three.
+absl::Status CheckEnoughVotersStay(const TargetMembers& target,
+                                   const EnsembleView& view);
+
 }  // namespace quorate::tools
 
 #endif  // QUORATE_TOOLS_PROVISION_TARGET_H_

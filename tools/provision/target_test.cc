@@ -262,6 +262,40 @@ TEST_F(TargetTest, AVoterCannotBecomeALearner) {
               "member 3 is a voter but is declared a learner");
 }
 
+TEST(Target, KeepsThreeVotersUnlessOnlyVotersThatAreDownMakeThemFewer) {
+  const struct {
+    std::vector<uint64_t> voters, down, declared;
+    bool is_allowed;
+  } cases[] = {
+      {{1, 2, 3}, {}, {1}, false},
+      {{1, 2, 3}, {}, {1, 2}, false},
+      {{1, 2, 3}, {}, {1, 7}, false},
+      {{1, 2, 3}, {3}, {1}, false},
+      {{1, 2, 3}, {3}, {1, 3}, false},
+      {{1, 2, 3, 4, 5}, {4, 5}, {1, 2}, false},
+      {{1, 2, 3}, {3}, {1, 2}, true},
+      {{1, 2, 3}, {3}, {1, 7}, true},
+      {{1, 2, 3}, {}, {6, 7, 8}, true},
+      {{1, 2, 3, 4, 5}, {}, {1, 2, 3}, true},
+      {{1, 2}, {}, {1, 7}, true},
+      {{1, 2}, {}, {1}, true},
+  };
+  for (const auto& each : cases) {
+    coord::v1::MembersResponse members = Members();
+    members.clear_members();
+    for (const uint64_t id : each.voters) AddMember(members, id, true);
+    // They were stopped so recently that the leader still counts them as up.
+    for (const uint64_t id : each.down)
+      members.mutable_members(id - 1)->set_last_heard_ms(200);
+    TargetMembers target;
+    for (const uint64_t id : each.declared)
+      target.push_back({.id = MemberId{id}, .address = absl::StrCat("h:", id)});
+    const absl::Status status = CheckEnoughVotersStay(
+        target, *ViewOf(members, /*heard_within_ms=*/100));
+    EXPECT_EQ(status.ok(), each.is_allowed) << &each - cases << ": " << status;
+  }
+}
+
 TEST_F(TargetTest, KeepsToTheLimits) {
   declaration_.members.resize(1);
   ExpectError(ExitCode::kRefused, "requires at least 2 (min_voters)");

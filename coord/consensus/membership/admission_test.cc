@@ -453,6 +453,51 @@ TEST(AdmissionTest, Rule17KeepsTheFloor) {
   ExpectAccepted(Remove(c, {7}), facts);
 }
 
+TEST(AdmissionTest, Rule17KeepsThreeVotersUnlessTheRequestAllowsFewer) {
+  const struct {
+    std::vector<uint64_t> voters, promote, remove, down;
+    bool needs_permission;
+  } cases[] = {
+      {{1, 2, 3}, {}, {3}, {}, true},
+      {{1, 2, 3}, {}, {2, 3}, {}, true},
+      {{1, 2, 3}, {}, {2, 3}, {3}, true},
+      {{1, 2, 3, 4, 5}, {}, {2, 3, 4, 5}, {}, true},
+      {{1, 2, 3}, {}, {3}, {3}, false},
+      {{1, 2, 3}, {}, {3, 7}, {3}, false},
+      {{1, 2, 3}, {7}, {3}, {}, false},
+      {{1, 2, 3}, {}, {7}, {}, false},
+      {{1, 2}, {}, {2}, {}, false},
+      {{1, 2, 3, 4, 5}, {}, {4, 5}, {}, false},
+  };
+  for (const auto& each : cases) {
+    SCOPED_TRACE(&each - cases);
+    const Configuration c = Ensemble(each.voters);
+    AdmissionFacts facts = Healthy(c);
+    for (const uint64_t id : each.down)
+      Silence(facts, id, c.limits().contact_ms + 1);
+    MembershipChange change = Replace(c, each.promote, each.remove);
+    change.allow_fewer = true;
+    ExpectAccepted(change, facts);
+    change.allow_fewer = false;
+    if (each.needs_permission) {
+      ExpectRefusedForGood(change, facts, Rule::kCarefulRemoval);
+    } else {
+      ExpectAccepted(change, facts);
+    }
+  }
+}
+
+TEST_F(AdmissionOfThreeTest, Rule17NamesTheLossTheOptionAndTheLatestContact) {
+  MembershipChange change = Remove(c, {2, 3});
+  change.allow_fewer = false;
+  Silence(facts, 2, 200);
+  Silence(facts, 3, 70);
+  const Refusal refusal = RefusalOf(change, facts);
+  EXPECT_THAT(refusal.reason,
+              testing::ContainsRegex("1 of 3 voters.*lose.*--allow-fewer"));
+  EXPECT_EQ(NumberOf(refusal, "contact_age_ms"), 70);
+}
+
 TEST(AdmissionTest, Rule17TakesALowerFloorOnlyOnceItIsInForce) {
   Limits limits;
   limits.min_voters = 3;

@@ -61,6 +61,7 @@ inline MembershipChange Replace(const Configuration& configuration,
   MembershipChange change = ChangeOf(configuration);
   change.promote = Ids(promote);
   change.remove = Ids(remove);
+  change.allow_fewer = true;
   return change;
 }
 

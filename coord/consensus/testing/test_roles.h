@@ -58,6 +58,7 @@ inline MembershipChange Promotion(const Configuration& present, uint64_t id) {
 inline MembershipChange Removal(const Configuration& present, uint64_t id) {
   MembershipChange change = ChangeTo(present);
   change.remove.push_back({id});
+  change.allow_fewer = true;
   return change;
 }
 

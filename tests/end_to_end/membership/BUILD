@@ -7,6 +7,7 @@ script_tests({
     "bad_first_endpoint": PARTITION,
     "changing_host_names": [],
     "cut_link": [],
+    "fewer_voters": [],
     "init": [],
     "limits_retry": [],
     "member_identity_rules": [],

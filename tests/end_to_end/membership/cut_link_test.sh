@@ -67,10 +67,10 @@ expect 4 "each other" member can-stop 1 --timeout 3s
 await 0 "warning: ${WARNING}*healthy" health
 await 4 "cannot connect to each other" member can-stop 1
 expect_no_warning member can-stop 2
-await 0 "warning: ${WARNING}*ACCEPTED" member plan --remove 1
-expect_no_warning member plan --remove 2
+await 0 "warning: ${WARNING}*ACCEPTED" member plan --remove 1 --allow-fewer
+expect_no_warning member plan --remove 2 --allow-fewer
 expect_no_warning member plan --remove 4
-await 0 "warning: this leaves only two voters*ACCEPTED" member plan --remove 2
+await 0 "warning: this leaves only two voters*ACCEPTED" member plan --remove 2 --allow-fewer
 [[ "$(quorate member plan --remove 2 --promote 4 2>&1)" != *"leaves only"* ]] ||
   fail "a replacement is taken for a reduction"
 

@@ -48,9 +48,9 @@ expect 0 "safe: member ${followers[1]} " member can-stop "${address}" \
 # Dead voters can be removed, but not the ones that a quorum needs.
 pause "${pids[@]}"
 await 4 "rule 15 (live quorum): voters ${followers[0]}, ${followers[1]} are down" \
-  member plan --remove "${followers[0]}"
+  member plan --remove "${followers[0]}" --allow-fewer
 kill -CONT "${pids[@]}"
-await 0 "ACCEPTED" member plan --remove "${followers[0]}"
+await 0 "ACCEPTED" member plan --remove "${followers[0]}" --allow-fewer
 
 # --- 7: one at a time; a change that cannot be committed is PENDING ------------
 pause "${pids[@]}"

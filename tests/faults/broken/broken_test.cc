@@ -244,6 +244,7 @@ bool ChangesInOneStep(const std::string& breakage) {
     coord::v1::ChangeMembershipRequest plan;
     plan.set_dry_run(true);
     plan.add_remove(++voter % 3 + 1);
+    plan.set_allow_fewer(true);
     const auto answer = (*admin)->ChangeMembership(plan);
     if (answer.ok()) next = answer->configuration();
     return !next.empty();

@@ -297,6 +297,7 @@ void Steward::Propose(client::AdminClient& admin, const MembersResponse& all) {
 void Steward::Change(client::AdminClient& admin,
                      ChangeMembershipRequest request) {
   request.set_change_id(random_.Next() | 1);
+  request.set_allow_fewer(true);
   for (const uint64_t id : request.remove()) {
     if (IsNode(id)) leaving_.insert(static_cast<Node>(id));
   }

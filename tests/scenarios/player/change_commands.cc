@@ -86,6 +86,8 @@ absl::Status ParseRest(Stage& stage, Arguments& arguments, Request& request) {
       AddIds(stage, arguments, request.change.promote);
     } else if (arguments.Take("remove")) {
       AddIds(stage, arguments, request.change.remove);
+    } else if (arguments.Take("allow-fewer")) {
+      request.change.allow_fewer = true;
     } else if (arguments.Take("at")) {
       request.at = arguments.Member();
     } else if (arguments.Take("version")) {
@@ -237,11 +239,13 @@ absl::Status State(Stage& stage, Arguments& arguments, std::string& out) {
 constexpr Command kCommands[] = {
     {"add-learner", "MEMBER... [at MEMBER] [version N] [id N]", AddLearner},
     {"promote", "MEMBER... [at MEMBER] [version N] [id N]", Promote},
-    {"remove", "MEMBER... [at MEMBER] [version N] [id N]", Remove},
+    {"remove", "MEMBER... [allow-fewer] [at MEMBER] [version N] [id N]",
+     Remove},
     {"replace", "MEMBER... with MEMBER... [at MEMBER] [version N] [id N]",
      Replace},
     {"change",
-     "[add M...] [promote M...] [remove M...] [at MEMBER] [version N] [id N] "
+     "[add M...] [promote M...] [remove M...] [allow-fewer] [at MEMBER] "
+     "[version N] [id N] "
      "[limits NAME=NUMBER...]",
      Change},
     {"update", "MEMBER ADDRESS [at MEMBER] [version N] [id N]", Update},

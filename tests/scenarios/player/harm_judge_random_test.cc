@@ -225,8 +225,8 @@ bool HasPrinted(const Recording& run, const std::string& text) {
 
 TEST(RandomScripts, GetNoVerdictExactlyIfTheTranscriptIsUnfair) {
   constexpr int kRules[] = {2, 4, 5, 8, 14, 18};
-  constexpr const char* kSteps[] = {"propose 1 x", "remove $0 at 1",
-                                    "remove 1 at $0", "restart $0",
+  constexpr const char* kSteps[] = {"propose 1 x", "remove $0 allow-fewer at 1",
+                                    "remove 1 allow-fewer at $0", "restart $0",
                                     "wipe $0\nstart $0"};
   for (int seed = 0; seed < Rounds(30); ++seed) {
     SeededRandom random(seed);

@@ -133,9 +133,9 @@ TEST(HarmJudge, GivesNoVerdictIfTheRuleStillActs) {
   const std::string still = " cannot be switched off completely: it ";
   EXPECT_EQ(Judged("ensemble 3\nwipe 2\nstart 2\nrun 2s", {Rule::kIncarnation}),
             because + "4" + still + "made member 1 refuse something at line 5");
-  EXPECT_EQ(
-      Judged("ensemble 3\nrun 12s\nremove 3\nrun 2s", {Rule::kOrderlyExit}),
-      because + "18" + still + "stopped member 3 at line 5");
+  EXPECT_EQ(Judged("ensemble 3\nrun 12s\nremove 3 allow-fewer\nrun 2s",
+                   {Rule::kOrderlyExit}),
+            because + "18" + still + "stopped member 3 at line 5");
   EXPECT_EQ(Judged("ensemble 3\nplan remove 3 at 2", {Rule::kSettledLeader}),
             because + "8" + still + "refused the request at line 3");
   EXPECT_EQ(Judged("ensemble 3\nwrite 1 a\nwrite 1 b\nrot 2 1:1\nrestart 2",
@@ -162,13 +162,13 @@ TEST(HarmJudge, KeepsOnlyTheHarmThatPrecedesARefusedLine) {
     absl::StrAppend(&script, "join ", id, " seeds 1\n");
   EXPECT_EQ(Judged(script + "run 3s\npromote 4 5 6 7", {Rule::kNoSelfStart}),
             "two leaders both committed; then " + refused + "9");
-  EXPECT_EQ(Judged(script + "remove 3\nrun 3s", {Rule::kNoSelfStart}),
-            "no verdict, because " + refused + "8");
+  EXPECT_EQ(
+      Judged(script + "remove 3 allow-fewer\nrun 3s", {Rule::kNoSelfStart}),
+      "no verdict, because " + refused + "8");
 }
 
 TEST(HarmJudge, FindsAPermanentOutage) {
-  const std::string script =
-      "settings min_voters=3\nensemble 3\nrun 12s\nremove 3\nrun 1s\nwipe 2";
+  const std::string script = "ensemble 3\nrun 12s\nremove 3\nrun 1s\nwipe 2";
   EXPECT_EQ(Judged(script, {Rule::kCarefulRemoval}),
             "no write was possible even after all faults had ended");
   EXPECT_EQ(Judged(script), "no harm");

@@ -173,6 +173,7 @@ class Site {
         machines_.CoreOf(leader)->configuration().version();
     change.promote = wish.promote;
     change.remove = wish.remove;
+    change.allow_fewer = true;
     machines_.Change(leader, change);
   }
 

@@ -94,6 +94,7 @@ RemovalRun PlayRemoval(const std::string& mix, consensus::Guard switched_off) {
   run.had_leader = cluster.Leader() == leader;
   consensus::MembershipChange change = cluster.NewChange(leader);
   change.remove = leaving;
+  change.allow_fewer = true;
   const auto decision = cluster.Change(leader, change);
   run.accepted =
       decision.ok() &&

@@ -202,6 +202,7 @@ class TroubleRun {
     change.change_id = id.value;
     change.expected_version = ensemble_.configuration().version();
     change.remove = {id};
+    change.allow_fewer = true;
     bool is_accepted = false;
     ensemble_.member(leader).Feed([&](replica::Replica& replica) {
       is_accepted = replica.ChangeMembership(change).outcome ==

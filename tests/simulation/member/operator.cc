@@ -97,6 +97,7 @@ void Nemesis::Change() {
   if (!world_.OneIn(3)) Promote(change);
   if (world_.OneIn(2)) Remove(change);
   if (change.promote.empty() && change.remove.empty()) return;
+  change.allow_fewer = world_.OneIn(2);
   ++world_.statistics.operations["membership change asked"];
   ensemble_.member(leader).Feed([&](replica::Replica& replica) {
     const consensus::AdmissionDecision decision =

@@ -440,6 +440,7 @@ std::optional<v1::ChangeMembershipResponse> SimEnsemble::Change(
   if (leader_.IsNone()) return std::nullopt;
   consensus::MembershipChange change;
   change.change_id = request.change_id();
+  change.allow_fewer = request.allow_fewer();
   change.expected_version = request.expected_version() != 0
                                 ? request.expected_version()
                                 : configuration_->version();

@@ -19,6 +19,7 @@
 #include "coord/consensus/state/leader/progress.h"
 #include "coord/consensus/state/message.h"
 #include "coord/consensus/state/output.h"
+#include "coord/consensus/state/requests.h"
 #include "coord/consensus/state/roles.h"
 
 namespace quorate::simulation {
@@ -168,6 +169,35 @@ void AdmissionPace::OnMessage(const MemberView& member,
   // Several inputs may share one output: a reign may just have begun.
   leader.contacts.Note(*member.core);
   leader.contacts.Deliver(*member.core, envelope);
+}
+
+void AdmissionPace::OnChange(const MemberView& member,
+                             const consensus::MembershipChange& change,
+                             const consensus::AdmissionDecision& decision) {
+  const Configuration& joint = decision.next;
+  if (decision.outcome != consensus::AdmissionDecision::Outcome::kAccepted ||
+      change.allow_fewer || joint.outgoing_voters().size() < 3 ||
+      joint.voters().size() >= 3) {
+    return;
+  }
+  const consensus::CoreState& core = *member.core;
+  // Only the leader can know of a hung disk, or of a link that loses records.
+  const consensus::AdmissionFacts known = *consensus::AdmissionFactsOf(core);
+  for (const Member& voter : joint.members()) {
+    if (voter.voter || !voter.outgoing_voter) continue;
+    const consensus::MemberFacts& facts = consensus::FactsOf(known, voter.id);
+    if (facts.disk_hung || facts.link_stuck || !facts.last_heard_ms) continue;
+    const auto* contact = leaders_[member.index].contacts.Find(voter.Key());
+    const bool is_heard =
+        voter.Key() == core.key() ||
+        (contact != nullptr && contact->last_heard_ms == facts.last_heard_ms &&
+         core.now_ms() - *contact->last_heard_ms <= joint.limits().contact_ms);
+    if (!is_heard) continue;
+    return Report(
+        absl::StrCat(ToString(core.key()), " accepts ", joint.Describe(), ": ",
+                     Name("voter", voter.id,
+                          "is up, and fewer than three remain (rule 17)")));
+  }
 }
 
 void AdmissionPace::OnOutput(const MemberView& member,

@@ -5,7 +5,8 @@
 // the seasoned voters alone hold every quorum; the voters heard from do so with
 // the newcomers counted as down; snapshot transfers are bounded. What a leader
 // removes by itself was asked for and dead, and goes one by one, and no quorum
-// needs fewer voters afterwards.
+// needs fewer voters afterwards. A voter that is up leaves fewer than three
+// behind only if the request allows it.
 
 #ifndef QUORATE_TESTS_SIMULATION_CORE_CHECKS_ADMISSION_PACE_H_
 #define QUORATE_TESTS_SIMULATION_CORE_CHECKS_ADMISSION_PACE_H_
@@ -16,6 +17,7 @@
 
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
+#include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/configuration.h"
 #include "tests/simulation/core/checks/check.h"
 #include "tests/simulation/core/checks/configuration_mirror.h"
@@ -57,6 +59,9 @@ class AdmissionPace : public Check {
                const consensus::DurableState& recovered) override;
   void OnMessage(const MemberView& member,
                  const consensus::Envelope& envelope) override;
+  void OnChange(const MemberView& member,
+                const consensus::MembershipChange& change,
+                const consensus::AdmissionDecision& decision) override;
   void OnOutput(const MemberView& member,
                 const consensus::Output& output) override;
 

@@ -134,6 +134,21 @@ TEST_F(WhyTooBoldTest, RejectsWhatRule17Forbids) {
   EXPECT_THAT(Remove({1, 2, 3, 4, 5}, {5}), HasSubstr("nobody asked"));
 }
 
+TEST(AdmissionPace, RejectsFewerThanThreeVotersUnlessTheRequestAllowsThem) {
+  const auto leader = StartLeader(DiskOf(1, Founding({1})));
+  consensus::AdmissionDecision decision;
+  decision.outcome = consensus::AdmissionDecision::Outcome::kAccepted;
+  decision.next = Joint(Founding({1, 2, 3}), {}, {1});
+  consensus::MembershipChange change;
+  AdmissionPace check;
+  change.allow_fewer = true;
+  check.OnChange(View(0, *leader), change, decision);
+  EXPECT_TRUE(check.violations().empty());
+  change.allow_fewer = false;
+  check.OnChange(View(0, *leader), change, decision);
+  EXPECT_EQ(check.violations().size(), 1u);
+}
+
 TEST(AdmissionPace, RejectsALearnerThatTheLeaderNeverHeard) {
   const auto leader = StartLeader(DiskOf(1, Founding({1})));
   AdmissionPace check;

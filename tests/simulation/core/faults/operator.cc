@@ -124,6 +124,7 @@ class Operator : public Actor {
       victim = Any(leader, fits);
     }
     if (victim.has_value()) wish.remove.push_back(*victim);
+    wish.allow_fewer = scene_.random().Below(2) == 0;
   }
 
   void ChangeLimits(int leader, MembershipChange& wish) {
