@@ -67,6 +67,7 @@ folder_library(
         "//tools/cluster",
         "//tools/cluster:process",
         "//tools/common",
+        "//tools/guard",
         "//tools/image",
         "//tools/kubernetes",
         "//tools/provision",

@@ -18,7 +18,7 @@
 #include "tools/common/failure.h"
 #include "tools/common/fd.h"
 #include "tools/common/pipe_reader.h"
-#include "tools/quorate/verbs/lock/guarded_command.h"
+#include "tools/guard/guarded_command.h"
 
 namespace quorate::tools {
 namespace {

@@ -17,7 +17,7 @@
 #include "broker/processor/job.h"
 #include "tools/common/console.h"
 #include "tools/common/interrupt.h"
-#include "tools/quorate/verbs/lock/guarded_command.h"
+#include "tools/guard/guarded_command.h"
 
 namespace quorate::tools {
 

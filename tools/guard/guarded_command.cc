@@ -1,4 +1,4 @@
-#include "tools/quorate/verbs/lock/guarded_command.h"
+#include "tools/guard/guarded_command.h"
 
 #include <poll.h>
 #include <sys/prctl.h>
@@ -18,7 +18,7 @@
 #include "coord/runtime/monotonic_clock.h"
 #include "tools/common/atomic_file.h"
 #include "tools/common/failure.h"
-#include "tools/quorate/verbs/lock/descendants.h"
+#include "tools/guard/descendants.h"
 
 namespace quorate::tools {
 namespace {

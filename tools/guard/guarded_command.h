@@ -4,8 +4,8 @@
 // Those processes are killed when this object is destroyed, and also when this
 // process is killed; guard_process.h says how. Use it on the main thread only.
 
-#ifndef QUORATE_TOOLS_QUORATE_VERBS_LOCK_GUARDED_COMMAND_H_
-#define QUORATE_TOOLS_QUORATE_VERBS_LOCK_GUARDED_COMMAND_H_
+#ifndef QUORATE_TOOLS_GUARD_GUARDED_COMMAND_H_
+#define QUORATE_TOOLS_GUARD_GUARDED_COMMAND_H_
 
 #include <sys/types.h>
 #include <unistd.h>
@@ -19,7 +19,7 @@
 #include "absl/status/status.h"
 #include "absl/time/time.h"
 #include "tools/common/fd.h"
-#include "tools/quorate/verbs/lock/guard_process.h"
+#include "tools/guard/guard_process.h"
 
 namespace quorate::tools {
 
@@ -90,4 +90,4 @@ class GuardedCommand {
 
 }  // namespace quorate::tools
 
-#endif  // QUORATE_TOOLS_QUORATE_VERBS_LOCK_GUARDED_COMMAND_H_
+#endif  // QUORATE_TOOLS_GUARD_GUARDED_COMMAND_H_

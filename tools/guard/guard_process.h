@@ -12,8 +12,8 @@
 // The guard has its own session, so it survives a signal for quorate's process
 // group. It kills all its descendants when quorate or the launcher is killed.
 
-#ifndef QUORATE_TOOLS_QUORATE_VERBS_LOCK_GUARD_PROCESS_H_
-#define QUORATE_TOOLS_QUORATE_VERBS_LOCK_GUARD_PROCESS_H_
+#ifndef QUORATE_TOOLS_GUARD_GUARD_PROCESS_H_
+#define QUORATE_TOOLS_GUARD_GUARD_PROCESS_H_
 
 #include <sys/types.h>
 
@@ -48,4 +48,4 @@ std::optional<int> ReceiveWaitStatus(int socket);
 
 }  // namespace quorate::tools
 
-#endif  // QUORATE_TOOLS_QUORATE_VERBS_LOCK_GUARD_PROCESS_H_
+#endif  // QUORATE_TOOLS_GUARD_GUARD_PROCESS_H_

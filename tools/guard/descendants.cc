@@ -1,4 +1,4 @@
-#include "tools/quorate/verbs/lock/descendants.h"
+#include "tools/guard/descendants.h"
 
 #include <sys/wait.h>
 #include <unistd.h>

@@ -1,7 +1,7 @@
 // Finds a process's descendants in /proc, and signals them.
 
-#ifndef QUORATE_TOOLS_QUORATE_VERBS_LOCK_DESCENDANTS_H_
-#define QUORATE_TOOLS_QUORATE_VERBS_LOCK_DESCENDANTS_H_
+#ifndef QUORATE_TOOLS_GUARD_DESCENDANTS_H_
+#define QUORATE_TOOLS_GUARD_DESCENDANTS_H_
 
 #include <sys/types.h>
 
@@ -33,4 +33,4 @@ bool ReapChildren();
 
 }  // namespace quorate::tools
 
-#endif  // QUORATE_TOOLS_QUORATE_VERBS_LOCK_DESCENDANTS_H_
+#endif  // QUORATE_TOOLS_GUARD_DESCENDANTS_H_

@@ -1,4 +1,4 @@
-#include "tools/quorate/verbs/lock/guard_process.h"
+#include "tools/guard/guard_process.h"
 
 #include <fcntl.h>
 #include <poll.h>
@@ -13,7 +13,7 @@
 
 #include "tools/common/atomic_file.h"
 #include "tools/common/fd.h"
-#include "tools/quorate/verbs/lock/descendants.h"
+#include "tools/guard/descendants.h"
 
 namespace quorate::tools {
 namespace {
