@@ -169,7 +169,7 @@ void GuardedCommand::Stop(absl::Duration grace, bool after_ctrl_c,
   pid_t group = getpgrp();
   if (!is_shared) group = Poll() ? -1 : getpgid(launch_.command);
   if (after_ctrl_c && !is_shared && group > 0) killpg(group, SIGINT);
-  send(SIGTERM, [&](const Descendant& process) {
+  const bool was_sent = send(SIGTERM, [&](const Descendant& process) {
     return !after_ctrl_c || process.group != group;
   });
   if (after_ctrl_c) {
@@ -185,9 +185,10 @@ void GuardedCommand::Stop(absl::Duration grace, bool after_ctrl_c,
     while ((!Poll() || send(0, hears)) && has_time()) absl::SleepFor(kStopPoll);
     if (send(SIGTERM, may_have_missed_it)) start_ms = MonotonicMs();
   }
-  do {
+  for (bool waits = was_sent || after_ctrl_c; waits;) {
     absl::SleepFor(kStopPoll);
-  } while (has_time() && send(0, [](const Descendant&) { return true; }));
+    waits = has_time() && send(0, [](const Descendant&) { return true; });
+  }
   if (guard_ != 0) KillDescendants(guard_, launch_.launcher);
   // The launcher reports the exit code soon, unless it has been stopped.
   while (!Poll() && (kill(launch_.command, SIGKILL) == 0 || errno == ESRCH)) {
