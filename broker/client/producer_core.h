@@ -97,6 +97,9 @@ struct Message {
   std::optional<int32_t> partition = {};  // empty: by the partitioner
   // A timestamp of 0 becomes the present time. A message id that it has stays.
   Record record = {};
+  // Without a key or a partition: messages with the same turn go to the same
+  // partition while that has a leader. Successive turns take successive ones.
+  std::optional<uint64_t> turn = {};
 };
 
 struct ProduceCall {
@@ -189,6 +192,7 @@ class ProducerCore {
     int64_t taken_wall_ms = 0;
     size_t bytes = 0;
     std::optional<int32_t> partition = {};  // that was asked for
+    std::optional<uint64_t> turn = {};
   };
   struct Identity {
     uint64_t generation = 0;  // 0: none yet

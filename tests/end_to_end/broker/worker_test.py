@@ -278,10 +278,33 @@ class WorkerTest(unittest.TestCase):
         self.send(b"a\na\n", "--id", "x")
         self.send(b"a\na\nb\n", "--id", "x")
         self.send(b"a\n", "--id", "y")
+        self.send(b"other\n", "--id", "x")
+        self.send(b"key:a\n", "--id", "x", "--key-separator", ":")
         self.assertEqual(
-            self.work("echo $QUORATE_MESSAGE_ID").stdout,
-            b"x-1\nx-2\nx-3\ny-1\n"
-            b"finished 4, repeated 0, skipped 2, dead-lettered 0\n")
+            self.work("echo ${QUORATE_MESSAGE_ID%-*} $(cat)").stdout,
+            b"x-1 a\nx-2 a\nx-3 b\ny-1 a\nx-1 other\nx-1 a\n"
+            b"finished 6, repeated 0, skipped 2, dead-lettered 0\n")
+
+    def test_a_long_id_is_cut_but_counts_whole(self) -> None:
+        for end in "1", "2":
+            self.send(b"a\n", "--id", "x" + "\u00e9" * 100 + end)
+        self.assertRegex(
+            self.work("echo $QUORATE_MESSAGE_ID").stdout.decode(),
+            "^(x\u00e9{17}-1-[0-9a-f]{16}\n){2}finished 2")
+
+    def test_repeated_lines_reach_the_same_partition(self) -> None:
+        self.quorate("topic", "delete", self.topic)
+        self.quorate("topic", "create", self.topic, "--partitions", "8")
+        for _ in range(4):
+            self.send(b"1\n2\n3\n", "--id", "together")
+            self.send(b"4\n5\n6\n", "--id", "spread", "--batch-bytes", "1")
+        read = self.quorate("consume", self.topic, "--until-end", "--json")
+        places = {(int(record["value"]), record["partition"])
+                  for record in map(json.loads, read.stdout.splitlines())}
+        partitions = [partition for _, partition in sorted(places)]
+        self.assertEqual(len(partitions), 6, places)
+        self.assertEqual(len(set(partitions[:3])), 1)
+        self.assertEqual(len(set(partitions[3:])), 3)
 
 
 if __name__ == "__main__":

@@ -13,6 +13,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/string_view.h"
 #include "absl/time/time.h"
 #include "broker/client/client_options.h"
 #include "broker/client/delivery.h"
@@ -21,6 +22,8 @@
 #include "broker/client/producer_core.h"
 #include "broker/dlq/spool.h"
 #include "broker/dlq/topic_dlq.h"
+#include "broker/record/record_batch.h"
+#include "coord/base/checksum.h"
 #include "coord/base/status_macros.h"
 #include "coord/runtime/command_line.h"
 #include "coord/runtime/executor.h"
@@ -55,6 +58,8 @@ constexpr size_t kMaxUnsettledLines = 20'000;
 // never blocks.
 constexpr size_t kMaxUnsettledBytes = 32 << 20;
 constexpr int64_t kCapacityPollMs = 5;
+constexpr size_t kIdPrefixBytes = 36;  // enough for a UUID
+constexpr int64_t kTypicalLineBytes = 256;
 
 struct ProduceOptions {
   std::string topic;
@@ -152,6 +157,20 @@ class Tally {
   Executor timer_{1};
 };
 
+// One job may send several inputs with the same `text`, so the content counts
+// too. The text is cut, or an id would grow with each stage of a pipeline.
+std::string IdOfLine(absl::string_view text, int64_t line,
+                     const broker::Record& record) {
+  uint64_t hash = storage::Checksum(text, 0);
+  if (record.key) hash = storage::Checksum(*record.key, hash);
+  hash = storage::Checksum(record.value, hash);
+  size_t kept = kIdPrefixBytes;
+  // The cut must not split a character of UTF-8.
+  while (kept > 0 && kept < text.size() && (text[kept] & 0xC0) == 0x80) --kept;
+  return absl::StrCat(text.substr(0, kept), "-", line, "-",
+                      absl::Hex(hash, absl::kZeroPad16));
+}
+
 broker::Message MessageOf(const ProduceOptions& options, int64_t line,
                           LineFormat::Parts parts) {
   broker::Message message = {.topic = options.topic};
@@ -163,7 +182,12 @@ broker::Message MessageOf(const ProduceOptions& options, int64_t line,
   if (!options.id.empty()) {
     message.record.headers.push_back(
         {.name = broker::kMessageIdHeader,
-         .value = absl::StrCat(options.id, "-", line)});
+         .value = IdOfLine(options.id, line, message.record)});
+    // A repeated line must reach the worker that knows its id. Runs of lines
+    // share a partition, which keeps them in order and their batches large.
+    const int64_t run_lines = options.batch_bytes / kTypicalLineBytes + 1;
+    message.turn = storage::Checksum(options.id, 0) +
+                   static_cast<uint64_t>((line - 1) / run_lines);
   }
   return message;
 }
@@ -386,9 +410,9 @@ void AddProduceVerb(CommandLine& line, Context& context) {
               "so pass --batch-bytes 1 to spread a few jobs over all workers)")
       .Option(
           "--id", &options->id, "TEXT",
-          "give line N the message id TEXT-N, so that `quorate process` "
-          "skips it if it is sent again. Different input for the same topic "
-          "needs a different TEXT (default: a random one)")
+          "make each line's message id from TEXT, the line's number and its "
+          "content, so that `quorate process` skips the line if it is sent "
+          "again (default: random ids)")
       .Option("--dlq", &options->dlq, "SPOOL",
               "store undeliverable messages in this file as dead letters "
               "(default: they fail)")
