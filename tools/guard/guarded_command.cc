@@ -5,11 +5,13 @@
 #include <sys/socket.h>
 #include <sys/wait.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <csignal>
 #include <cstdint>
 #include <cstdlib>
 #include <cstring>
+#include <initializer_list>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -43,6 +45,21 @@ int AwaitEvents(const Fd& socket, absl::Duration timeout) {
   pollfd waited = {.fd = socket.get(), .events = POLLIN, .revents = 0};
   poll(&waited, 1, static_cast<int>(absl::ToInt64Milliseconds(timeout)));
   return waited.revents;
+}
+
+// Whether one of `signals` is pending for a process. Returns nullopt if /proc
+// does not show the process.
+std::optional<bool> IsPending(pid_t pid, std::initializer_list<int> signals) {
+  const auto status = ReadFile(absl::StrCat("/proc/", pid, "/status"), 1 << 20);
+  if (!status.ok() || !CanFindDescendants()) return std::nullopt;
+  constexpr char kPending[] = "\nShdPnd:";
+  const size_t at = status->find(kPending);
+  if (at == std::string::npos) return false;
+  const uint64_t pending =
+      std::strtoull(status->c_str() + at + std::strlen(kPending), nullptr, 16);
+  return std::ranges::any_of(signals, [&](int signal) {
+    return (pending & (1U << (signal - 1))) != 0;
+  });
 }
 
 }  // namespace
@@ -117,15 +134,12 @@ absl::Status GuardedCommand::CheckGuard() const {
 
 bool GuardedCommand::IsEnding() {
   if (!CanFindDescendants()) return Poll().has_value();
-  const auto status =
-      ReadFile(absl::StrCat("/proc/", launch_.command, "/status"), 1 << 20);
-  if (!status.ok() || Poll()) return true;
-  constexpr char kPending[] = "\nShdPnd:";
-  const size_t at = status->find(kPending);
-  if (at == std::string::npos) return false;
-  const uint64_t pending =
-      std::strtoull(status->c_str() + at + std::strlen(kPending), nullptr, 16);
-  return (pending & (1U << (SIGKILL - 1))) != 0;
+  return IsPending(launch_.command, {SIGKILL}).value_or(true) || Poll();
+}
+
+// The launcher blocks all signals, so they stay pending there.
+bool GuardedCommand::WasSignalled() const {
+  return IsPending(launch_.launcher, {SIGTERM, SIGINT, SIGHUP}).value_or(false);
 }
 
 bool GuardedCommand::HasProcesses() const {

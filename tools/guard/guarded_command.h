@@ -50,6 +50,8 @@ class GuardedCommand {
   std::optional<int> Await(absl::Duration timeout);
   // Whether it has ended, or has got SIGKILL. A large process dies slowly.
   bool IsEnding();
+  // Whether a supervisor has told all processes to end, and not only this one.
+  bool WasSignalled() const;
   // Whether any process of any run is left.
   bool HasProcesses() const;
   // With kNone: whether the latest run has a process left that is no daemon,

@@ -255,6 +255,23 @@ class WorkerTest(unittest.TestCase):
         self.work(script)
         self.assertEqual(log.read_text().split(), ["a1"] * 3 + ["b1"])
 
+    def test_a_job_that_was_signalled_too_is_not_finished(self) -> None:
+        self.send(b"a\n")
+        log = "echo $QUORATE_MESSAGE_ATTEMPT >> attempts;"
+        ends = (signal.SIGTERM, 0), (signal.SIGTERM, 1), (signal.SIGINT, 0)
+        for number, code in ends:
+            worker, _ = self.start(
+                f"{log} trap 'exit {code}' TERM INT; : > ready;"
+                "while :; do sleep 0.05; done", "--drain", "1h")
+            others = set(map(int, self.survivors())) - {worker.pid}
+            for pid in worker.pid, *others:
+                with contextlib.suppress(ProcessLookupError):
+                    os.kill(pid, number)
+            self.assertEqual(worker.wait(timeout=60), 0)
+        self.work(log)
+        self.assertEqual((self.folder / "attempts").read_text().split(),
+                         ["1"] * 4)
+
     def test_giving_up_and_replaying_one_dead_letter(self) -> None:
         self.send(b"a\nb\nc\n")
         script = ("echo $(cat)$QUORATE_MESSAGE_ATTEMPT >> log;"

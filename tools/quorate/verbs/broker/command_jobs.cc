@@ -26,7 +26,7 @@ namespace {
 constexpr absl::Duration kJobTick = absl::Milliseconds(100);
 // With this, a worker ends within the ten seconds of `docker stop`.
 constexpr absl::Duration kJobGrace = absl::Seconds(5);
-// systemd signals every process, and may reach the command before us.
+// systemd signals every process, and may reach the command first.
 constexpr absl::Duration kSignalLag = absl::Milliseconds(20);
 // The logger of a failed job may need a moment to finish.
 constexpr int64_t kLeftoversMs = 1'000;
@@ -108,11 +108,11 @@ absl::Status CommandJobs::Prepare(const std::string& database,
 
 bool CommandJobs::AwaitOwnEnd(const broker::Job& job) {
   while (!command_.Await(kJobTick) && !interrupt_->HasCome()) job.keep_alive();
-  if (!policy_.drain) {
-    // After a signal, 0 may only mean that the command has cleaned up.
-    return !interrupt_->HasCome() &&
-           (command_.Poll() == 0 || !interrupt_->Wait(kSignalLag));
-  }
+  if (command_.Poll() != 0 || command_.WasSignalled())
+    interrupt_->Wait(kSignalLag);
+  if (!interrupt_->HasCome()) return true;
+  // After a signal, 0 may only mean that the command has cleaned up.
+  if (!policy_.drain) return false;
   if (!command_.Poll()) {
     console_.Remark(absl::StrCat(
         "waiting up to ", absl::FormatDuration(*policy_.drain), " for ",
@@ -126,7 +126,8 @@ bool CommandJobs::AwaitOwnEnd(const broker::Job& job) {
     }
     job.keep_alive();
   }
-  return command_.Poll() != 128 + SIGTERM || !interrupt_->Wait(kSignalLag);
+  absl::SleepFor(kSignalLag);
+  return command_.Poll() != 128 + SIGTERM && !command_.WasSignalled();
 }
 
 void CommandJobs::AwaitProcesses(const broker::Job& job, int64_t deadline_ms) {
