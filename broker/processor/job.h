@@ -34,10 +34,11 @@ struct JobOutcome {
     kRetry,
     kDeadLetter,
     kRunsElsewhere,
+    kQueueIsDown,  // Its dead letter cannot be stored at present.
   };
   Kind kind = Kind::kDone;
   int32_t attempt = 0;        // the one that has failed
-  absl::Status failure = {};  // its error
+  absl::Status failure = {};  // its error, or that of the queue
 };
 
 class JobHandler {

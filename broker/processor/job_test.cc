@@ -90,6 +90,7 @@ class TestWorker : public JobHandler {
       return cluster_.CommittedOffset("g", {"t", partition}) == offset;
     });
   }
+  Sqlite& db() { return processor_->db(); }
   const ProcessorStats& stats() const { return processor_->stats(); }
 
   std::function<absl::Status(const Job&)> work = [](const Job&) {
@@ -417,6 +418,23 @@ TEST_F(JobTest, AnOutageOfTheQueueNeitherEndsTheRunNorRepeatsTheJob) {
   ASSERT_EQ(worker.Finish(1), absl::OkStatus());
   EXPECT_EQ(worker.runs, (Runs{"bad1", "good1"}));
   EXPECT_EQ(worker.stats().dead_lettered, 1);
+}
+
+TEST_F(JobTest, AFullDatabaseIsNoOutageOfTheQueue) {
+  Send(0, "a");
+  TestWorker worker(cluster_, options_);
+  // The mark of the finished job then needs a new page, and gets none.
+  worker.work = [&](const Job&) {
+    return worker.db().Execute(
+        "CREATE TABLE ballast (bytes);"
+        "CREATE TRIGGER grow AFTER INSERT ON quorate_seen"
+        " BEGIN INSERT INTO ballast VALUES (zeroblob(100000)); END;"
+        "PRAGMA max_page_count = 1");
+  };
+  worker.on_queue_outage = [](const absl::Status& why) { FAIL() << why; };
+  const absl::Status status = worker.Finish(1);
+  EXPECT_TRUE(client::IsError(status, "DiskFull")) << status;
+  EXPECT_EQ(worker.runs, Runs{"a1"});
 }
 
 TEST_F(JobTest, AJobThatHasGivenUpIsNotRepeatedAfterAnOutageOfTheQueue) {

@@ -154,7 +154,7 @@ class IdempotentProcessor {
   absl::Status ProcessOne(uint64_t topic_id, const ConsumedRecord& record);
   absl::Status MarkJob(uint64_t topic_id, const ConsumedRecord& record,
                        const std::function<bool()>& should_wait);
-  // Stores the error, and makes a dead letter after the last attempt.
+  // Counts the attempt, and stores its error.
   absl::Status Fail(uint64_t topic_id, const ConsumedRecord& record,
                     int32_t attempt, const absl::Status& why);
   void TakeBack(uint64_t topic_id, const ConsumedRecord& record,
@@ -173,6 +173,10 @@ class IdempotentProcessor {
                      int32_t attempts, const std::string& error);
   absl::Status Bury(uint64_t topic_id, const ConsumedRecord& record,
                     int32_t attempts, const absl::Status& why);
+  // The two steps of Bury(). The first one's errors are those of the queue.
+  absl::Status PutLetter(uint64_t topic_id, const ConsumedRecord& record,
+                         int32_t attempts, const absl::Status& why);
+  absl::Status PassLetter(uint64_t topic_id, const ConsumedRecord& record);
 
   const ProcessorOptions options_;
   const Handler handler_;
