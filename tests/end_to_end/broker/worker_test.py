@@ -173,6 +173,21 @@ class WorkerTest(unittest.TestCase):
         self.work(f"seq 2 | '{QUORATE}' produce {self.topic} --partition 0",
                   "--follow-group")
 
+    def test_a_new_follower_does_not_repeat_a_running_job(self) -> None:
+        self.quorate("topic", "delete", self.topic)
+        self.quorate("topic", "create", self.topic, "--partitions", "2")
+        # Only one partition changes hands, so each has the job once.
+        for partition in "0", "1":
+            self.send(f"{partition}\n".encode(), "--partition", partition)
+            self.process[-1] = "old"
+            old, _ = self.start(": > ready; sleep 4; cat >> done",
+                                "--follow-group", "--drain", "1m")
+            self.process[-1] = "new"
+            self.work("cat >> done", "--follow-group")
+            old.terminate()
+            self.assertEqual(old.wait(timeout=60), 0)
+        self.assertEqual((self.folder / "done").read_text(), "01")
+
     def test_without_a_queue(self) -> None:
         self.send(b"a\nb\n")
         stopped = self.work("kill -KILL $$", "--attempts", "1",
