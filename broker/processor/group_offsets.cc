@@ -1,9 +1,13 @@
 #include "broker/processor/group_offsets.h"
 
+#include <algorithm>
 #include <optional>
 
+#include "absl/strings/str_cat.h"
+#include "broker/processor/run.h"
 #include "broker/processor/topic_sources.h"
 #include "coord/base/status_macros.h"
+#include "coord/client/error.h"
 
 namespace quorate::broker {
 
@@ -18,7 +22,8 @@ absl::Status GroupOffsets::Add(uint64_t topic_id,
   if (committed > added.position && !(follows_group_ && position)) {
     ASSIGN_OR_RETURN(const auto foreign, processor_.sources().ForeignPositions(
                                              topic_id, partition));
-    added.is_outdated = !foreign.empty() && committed <= foreign[0].next_offset;
+    if (!foreign.empty() && committed <= foreign[0].next_offset)
+      added.former = foreign[0];
   }
   partitions_[partition] = added;
   return absl::OkStatus();
@@ -32,9 +37,34 @@ void GroupOffsets::Confirm(const TopicPartition& partition) {
 
 int64_t GroupOffsets::OffsetAhead(const TopicPartition& partition) const {
   const auto found = partitions_.find(partition);
-  if (found == partitions_.end() || found->second.is_outdated) return 0;
+  if (found == partitions_.end() || found->second.former) return 0;
   const Partition& known = found->second;
   return known.committed > known.position ? known.committed : 0;
+}
+
+absl::StatusOr<int64_t> GroupOffsets::FindStart(const TopicPartition& partition,
+                                                int64_t next, FormerLog& log) {
+  Partition& known = partitions_[partition];
+  if (std::max(next, known.position) >= known.committed) return next;
+  if (known.former && !known.is_outdated) {
+    ASSIGN_OR_RETURN(const auto position,
+                     processor_.Position(known.topic_id, partition));
+    if (position.value_or(0) != known.position) return next;
+    ASSIGN_OR_RETURN(known.is_outdated,
+                     log.MayExplainGroup(partition, *known.former,
+                                         std::max(next, known.position)));
+    if (!known.is_outdated) known.former.reset();
+  }
+  if (known.is_outdated) return next;
+  if (follows_group_) return known.committed;
+  return client::MakeError(
+      absl::StatusCode::kFailedPrecondition,
+      absl::StrCat("group ", processor_.group(), " has finished ",
+                   ToString(partition), " up to offset ", known.committed,
+                   ", but the database ", processor_.db().path(),
+                   " would go on at ", std::max(next, known.position),
+                   ", so finished jobs would run again"),
+      {.kind = kGroupIsAhead});
 }
 
 std::map<TopicPartition, int64_t> GroupOffsets::Unconfirmed() const {
@@ -56,7 +86,8 @@ std::map<TopicPartition, int64_t> GroupOffsets::ToCommit() const {
     const bool is_checked = position != known.position ||
                             confirmed_.contains({known.topic_id, partition});
     if (!position || !is_checked) continue;
-    if (*position > known.committed || known.is_outdated)
+    if (*position > known.committed || known.is_outdated ||
+        (known.former && *position != known.position))
       offsets[partition] = *position;
   }
   return offsets;

@@ -9,12 +9,16 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <utility>
 
 #include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "broker/client/topic_partition.h"
+#include "broker/processor/former_log.h"
 #include "broker/processor/processor.h"
+#include "broker/processor/topic_sources.h"
 
 namespace quorate::broker {
 
@@ -35,6 +39,10 @@ class GroupOffsets {
 
   // Returns the group's offset if it is ahead of the database, and otherwise 0.
   int64_t OffsetAhead(const TopicPartition& partition) const;
+  // Returns the offset of the next job, given that the log's next record is at
+  // `next`. GroupIsAhead: the group has finished that one, and is not followed.
+  absl::StatusOr<int64_t> FindStart(const TopicPartition& partition,
+                                    int64_t next, FormerLog& log);
   // Returns the positions that are ahead of the group, but await Confirm().
   std::map<TopicPartition, int64_t> Unconfirmed() const;
   std::map<TopicPartition, int64_t> ToCommit() const;
@@ -45,8 +53,11 @@ class GroupOffsets {
     uint64_t topic_id = 0;
     int64_t committed = 0;
     int64_t position = 0;
-    // The group is ahead only because an adoption has shortened the log, or has
-    // hidden the database's position. Its offset may then move back.
+    // A position under another ensemble that may explain why the group is
+    // ahead: an adoption has shortened the log, or has hidden the database's
+    // position.
+    std::optional<ForeignPosition> former = {};
+    // The log bears that out, so the group's offset may move back.
     bool is_outdated = false;
   };
 

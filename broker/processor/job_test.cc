@@ -357,6 +357,31 @@ TEST_F(JobTest, TheOffsetOfAnAdoptedLogCausesNoRefusalAndSkipsNothing) {
   }
 }
 
+TEST_F(JobTest, ADatabaseOfAnotherClusterIsBehindLikeAnyOther) {
+  for (const char* value : {"1", "2", "3", "4", "5"}) Send(0, value);
+  ASSERT_EQ(TestWorker(cluster_, options_).Finish(5), absl::OkStatus());
+  FakeCluster rebuilt(1, "ensemble-id-0002");
+  rebuilt.AddTopic("t", 1);
+  const auto producer =
+      *Producer::Create({.client = {.bootstrap = rebuilt.Addresses()}});
+  for (const char* value : {"a", "b", "c", "d"})
+    ASSERT_TRUE(
+        producer->SendAndWait({.topic = "t", .record = {.value = value}}).ok());
+  TestWorker other(rebuilt, WithOtherDatabase());
+  other.follows_group = true;
+  ASSERT_EQ(other.Finish(1), absl::OkStatus());
+  TestWorker worker(rebuilt, options_);
+  EXPECT_TRUE(client::IsError(worker.Finish(1), kGroupIsAhead));
+  worker.follows_group = true;
+  ASSERT_EQ(worker.Finish(1), absl::OkStatus());
+  // The same holds once it has a position in this cluster too.
+  ASSERT_EQ(other.Finish(2), absl::OkStatus());
+  worker.follows_group = false;
+  EXPECT_TRUE(client::IsError(worker.Finish(2), kGroupIsAhead));
+  EXPECT_EQ(worker.runs, Runs{"b1"});
+  EXPECT_EQ(rebuilt.CommittedOffset("g", {"t", 0}), 3);
+}
+
 TEST_F(JobTest, AnIdleWorkerLeavesCheckpointsToTheOneThatWrites) {
   Send(0, "a");
   ASSERT_EQ(TestWorker(cluster_, options_).Finish(1), absl::OkStatus());

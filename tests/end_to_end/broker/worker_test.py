@@ -163,6 +163,18 @@ class WorkerTest(unittest.TestCase):
         self.assertEqual((self.folder / "done").read_text(), "ab")
         self.quorate(*self.process, "--follow-group", code=2)
 
+    def test_a_refused_worker_runs_no_job_first(self) -> None:
+        self.quorate("topic", "delete", self.topic)
+        self.quorate("topic", "create", self.topic, "--partitions", "8")
+        self.send(b"a\n", "--partition", "7")
+        self.work("true")
+        for partition in range(7):
+            self.send(b"b\n", "--partition", str(partition))
+        self.process[-1] = "wrong"
+        self.assertIn(b"finished 0,", self.work("true", code=1).stdout)
+        self.process[-1] = "db"
+        self.assertIn(b"finished 7,", self.work("true").stdout)
+
     def test_a_follower_finds_the_end_while_new_jobs_arrive(self) -> None:
         self.quorate("topic", "delete", self.topic)
         self.quorate("topic", "create", self.topic, "--partitions", "2")
