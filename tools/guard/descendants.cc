@@ -46,11 +46,10 @@ bool CanFindDescendants() {
          std::to_string(getpid());
 }
 
-bool SignalDescendants(pid_t root, int signal,
-                       absl::FunctionRef<bool(const Descendant&)> is_meant) {
+std::vector<Descendant> DescendantsOf(pid_t root) {
   std::map<pid_t, std::vector<Descendant>> children = ReadProcessTree();
   std::vector<Descendant> pending = children[root];
-  bool any = false;
+  std::vector<Descendant> found;
   while (!pending.empty()) {
     const Descendant process = pending.back();
     pending.pop_back();
@@ -59,6 +58,15 @@ bool SignalDescendants(pid_t root, int signal,
           process.ignores_sigint || process.ancestor_ignores_sigint;
       pending.push_back(child);
     }
+    found.push_back(process);
+  }
+  return found;
+}
+
+bool SignalDescendants(pid_t root, int signal,
+                       absl::FunctionRef<bool(const Descendant&)> is_meant) {
+  bool any = false;
+  for (const Descendant& process : DescendantsOf(root)) {
     if (is_meant(process)) any |= kill(process.pid, signal) == 0;
   }
   return any;

@@ -5,6 +5,8 @@
 
 #include <sys/types.h>
 
+#include <vector>
+
 #include "absl/functional/function_ref.h"
 
 namespace quorate::tools {
@@ -19,6 +21,9 @@ struct Descendant {
 // Whether /proc shows this process's PID namespace. Otherwise the functions
 // below find no descendant.
 bool CanFindDescendants();
+
+// Returns the living descendants of `root`, each before its own.
+std::vector<Descendant> DescendantsOf(pid_t root);
 
 // Returns whether any living descendant of `root` got the signal.
 bool SignalDescendants(pid_t root, int signal,

@@ -142,21 +142,15 @@ bool GuardedCommand::WasSignalled() const {
   return IsPending(launch_.launcher, {SIGTERM, SIGINT, SIGHUP}).value_or(false);
 }
 
-bool GuardedCommand::HasProcesses() const {
-  return guard_ != 0 &&
-         SignalDescendants(guard_, 0, [this](const Descendant& process) {
-           return process.pid != launch_.launcher;
-         });
-}
-
-bool GuardedCommand::IsAtWork() {
-  if (!Poll()) return true;
-  bool is_found = false;
-  SignalDescendants(launch_.launcher, 0, [&](const Descendant& process) {
-    is_found = is_found || getsid(process.pid) == launch_.launcher;
-    return false;
-  });
-  return is_found;
+pid_t GuardedCommand::FindProcess(Daemons daemons) {
+  if (guard_ == 0 || launch_.launcher == 0 || launch_.error != 0) return 0;
+  if (!Poll()) return launch_.command;
+  for (const Descendant& process : DescendantsOf(launch_.launcher)) {
+    if (daemons == Daemons::kInclude ||
+        getsid(process.pid) == getsid(launch_.launcher))
+      return process.pid;
+  }
+  return 0;
 }
 
 void GuardedCommand::Stop(absl::Duration grace, bool after_ctrl_c,

@@ -31,6 +31,7 @@ class GuardedCommand {
     kShared,  // It runs in our process group, and can be used interactively.
     kNone,    // Each run has its own process group, in another session.
   };
+  enum class Daemons { kInclude, kExclude };
 
   GuardedCommand() = default;
   GuardedCommand(const GuardedCommand&) = delete;
@@ -52,11 +53,9 @@ class GuardedCommand {
   bool IsEnding();
   // Whether a supervisor has told all processes to end, and not only this one.
   bool WasSignalled() const;
-  // Whether any process of any run is left.
-  bool HasProcesses() const;
-  // With kNone: whether the latest run has a process left that is no daemon,
-  // even one of another user.
-  bool IsAtWork();
+  // Returns a living process of the latest run, even one of another user, or 0.
+  // A daemon is one that has started a session of its own.
+  pid_t FindProcess(Daemons daemons);
   // Whether Poll() has seen a signal end it.
   bool was_killed() const { return was_killed_; }
   // Local: Start() or Poll() has found the guard dead, and killed the command.

@@ -23,6 +23,9 @@ hide() (
 is_alive() { ! flock --nonblock "$1" true; }
 """
 HIDES_AND_WAITS = "hide helper; echo $$ > pid; mv pid ready; exec sleep 600"
+# As under sudo, quorate may not signal its command. It cannot end its guard
+# either, so it never exits.
+WITHOUT_PERMISSION = "strace", "--output=/dev/null", "--inject=kill:error=EPERM"
 
 
 def parent_of(pid: int) -> int:
@@ -73,12 +76,15 @@ class CommandGuardTest(unittest.TestCase):
         self.keyboard, terminal = pty.openpty()
         self.addCleanup(os.close, self.keyboard)
         self.addCleanup(os.close, terminal)
+        errors = (self.folder / "errors").open("a")
+        self.addCleanup(errors.close)
         quorate = subprocess.Popen([
             "env", "--default-signal=INT", "setsid", "--ctty", *wrapper,
             QUORATE, *words, "--", "sh", "-c", PRELUDE + script
         ],
                                    cwd=self.folder,
-                                   stdin=terminal)
+                                   stdin=terminal,
+                                   stderr=errors)
         self.addCleanup(quorate.wait)
         self.addCleanup(quorate.kill)
         return quorate
@@ -99,6 +105,9 @@ class CommandGuardTest(unittest.TestCase):
 
     def log(self) -> list[str]:
         return (self.folder / "log").read_text().split()
+
+    def errors(self) -> str:
+        return (self.folder / "errors").read_text()
 
     def test_nothing_is_left_whichever_process_is_killed(self) -> None:
         for kind in self.lock, self.worker:
@@ -138,6 +147,8 @@ class CommandGuardTest(unittest.TestCase):
             self.assertEqual(quorate.wait(timeout=60), code)
             self.assertEqual(self.survivors(), [])
         self.assertEqual(self.start(self.lock(), "hide daemon").wait(60), 0)
+        self.assertEqual(self.start(self.lock(), "exit 7").wait(60), 7)
+        self.assertEqual(self.errors().count("stopping the processes"), 2)
         self.assertEqual(len(self.survivors()), 1)
 
     def test_a_lock_shares_its_terminal(self) -> None:
@@ -218,15 +229,47 @@ class CommandGuardTest(unittest.TestCase):
     def test_a_job_that_cannot_be_stopped_does_not_run_twice_at_once(
             self) -> None:
         words = self.worker()
-        # As under sudo, this worker may not signal its job. It cannot end its
-        # guard either, so it never exits.
         self.start(
             words, "echo $$ > pid; mv pid ready; sleep 3; echo first >> log",
-            "strace", "--output=/dev/null", "--inject=kill:error=EPERM")
+            *WITHOUT_PERMISSION)
         guard = parent_of(parent_of(self.await_command()))
         os.kill(parent_of(guard), signal.SIGTERM)
         self.assertEqual(self.start(words, "echo second >> log").wait(60), 0)
         self.assertEqual(self.log(), ["first", "second"])
+
+    def test_a_step_that_cannot_be_stopped_keeps_the_lock(self) -> None:
+        for second_signal in False, True:
+            words = self.lock()
+            (self.folder / "errors").write_text("")
+            self.start(
+                words, "(until [ -e go ]; do sleep 0.05; done; rm go;"
+                "echo first >> log) & echo $$ > pid; mv pid ready; wait",
+                *WITHOUT_PERMISSION)
+            shell = self.await_command()
+            quorate = parent_of(parent_of(parent_of(shell)))
+            os.kill(quorate, signal.SIGTERM)
+            self.await_that("it waits",
+                            lambda: "waiting until" in self.errors())
+            # sudo passes a signal on to the shell only.
+            os.kill(shell, signal.SIGTERM)
+            self.assertEqual(
+                self.start([*words, "--wait", "1s"], "true").wait(60), 1)
+            if second_signal:
+                os.kill(quorate, signal.SIGTERM)
+            else:
+                (self.folder / "go").touch()
+            self.assertEqual(self.start(words, "echo next >> log").wait(60), 0)
+            self.assertEqual("may work beside" in self.errors(), second_signal)
+        self.assertEqual(self.log(), ["first", "next", "next"])
+
+    def test_a_failure_only_warns_of_what_cannot_be_stopped(self) -> None:
+        lock = self.lock()
+        self.start(lock, "sleep 600 & exit 3", *WITHOUT_PERMISSION)
+        self.await_that("it warns", lambda: "may work beside" in self.errors())
+        self.assertEqual(self.start(lock, "true").wait(60), 0)
+        self.start(self.worker(), "sleep 600 & exit 3", *WITHOUT_PERMISSION)
+        self.await_that("both attempts warn",
+                        lambda: self.errors().count("may work beside") == 3)
 
     def test_ctrl_c_reaches_a_job_as_sigint(self) -> None:
         quorate = self.start(

@@ -19,6 +19,7 @@
 #include "tools/common/fd.h"
 #include "tools/common/pipe_reader.h"
 #include "tools/guard/guarded_command.h"
+#include "tools/guard/leftovers.h"
 
 namespace quorate::tools {
 namespace {
@@ -28,8 +29,6 @@ constexpr absl::Duration kJobTick = absl::Milliseconds(100);
 constexpr absl::Duration kJobGrace = absl::Seconds(5);
 // systemd signals every process, and may reach the command first.
 constexpr absl::Duration kSignalLag = absl::Milliseconds(20);
-// The logger of a failed job may need a moment to finish.
-constexpr int64_t kLeftoversMs = 1'000;
 // Linux's limit on one NAME=VALUE, including the zero at its end.
 constexpr size_t kMaxVariableBytes = 128 << 10;
 
@@ -130,13 +129,6 @@ bool CommandJobs::AwaitOwnEnd(const broker::Job& job) {
   return command_.Poll() != 128 + SIGTERM && !command_.WasSignalled();
 }
 
-void CommandJobs::AwaitProcesses(const broker::Job& job, int64_t deadline_ms) {
-  while (command_.IsAtWork() && MonotonicMs() < deadline_ms) {
-    job.keep_alive();
-    absl::SleepFor(kSignalLag);
-  }
-}
-
 absl::Status CommandJobs::Run(const broker::Job& job) {
   if (interrupt_->HasCome()) return absl::CancelledError();
   ASSIGN_OR_RETURN(const Fd input, FileInMemory(job.record.record.value));
@@ -145,6 +137,10 @@ absl::Status CommandJobs::Run(const broker::Job& job) {
   RETURN_IF_ERROR(command_.CheckGuard());
   if (!started.ok()) return UsageError(started.message());
   if (job.attempt > 1 && MoveTo(job.record, last_repeated_)) ++repeated_;
+  const auto keep_alive = [&job] {
+    job.keep_alive();
+    return true;
+  };
   if (!AwaitOwnEnd(job)) {
     // A script may be about to report that its child was killed.
     command_.Await(kSignalLag);
@@ -152,12 +148,8 @@ absl::Status CommandJobs::Run(const broker::Job& job) {
     command_.Stop(kJobGrace, interrupt_->CameFromKeyboard(),
                   [] { return false; });
     // If we left now, another worker could run the message beside this job.
-    if (command_.IsAtWork()) {
-      console_.Warn(absl::StrCat("no permission to stop the job for ",
-                                 NameOfMessage(job.record),
-                                 "; waiting until it ends"));
-      AwaitProcesses(job, INT64_MAX);
-    }
+    AwaitSurvivors(command_, console_, *interrupt_, keep_alive);
+    WarnOfSurvivors(command_, console_);
     // systemd stops the worker when the kernel kills a job for its memory, and
     // that job would return for ever. A later SIGKILL only answers the stop.
     if (!was_ending || command_.Poll() != 128 + SIGKILL) {
@@ -169,9 +161,10 @@ absl::Status CommandJobs::Run(const broker::Job& job) {
   RETURN_IF_ERROR(command_.CheckGuard());
   const int code = *command_.Poll();
   if (code == 0) return absl::OkStatus();
-  AwaitProcesses(job, MonotonicMs() + kLeftoversMs);
+  AwaitLeftovers(command_, keep_alive);
   // Its next attempt must not overlap with what is left of this one.
   command_.KillLatestRun();
+  WarnOfSurvivors(command_, console_);
   // Otherwise `| head` would turn all remaining messages into dead letters.
   if (!IsStillRead(console_.out))
     return LocalError("the reader of standard output has exited");

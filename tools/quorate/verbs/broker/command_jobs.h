@@ -54,8 +54,6 @@ class CommandJobs final : public broker::JobHandler {
  private:
   // Returns false if the job must be stopped, or a signal has ended it.
   bool AwaitOwnEnd(const broker::Job& job);
-  // Waits for the end of the job's processes, except for daemons.
-  void AwaitProcesses(const broker::Job& job, int64_t deadline_ms);
 
   const Console& console_;
   const std::vector<std::string> words_;
