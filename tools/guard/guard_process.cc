@@ -69,6 +69,8 @@ bool TransferRequest(Transfer direction, int socket, std::string& environment,
 [[gnu::noinline]] pid_t NewProcessGroup() {
   const pid_t pid = vfork();
   if (pid == 0) _exit(setpgid(0, 0));
+  // Under QEMU, vfork() does not wait for the child.
+  if (pid > 0) setpgid(pid, pid);
   return pid;
 }
 
