@@ -112,6 +112,13 @@ class WorkerTest(unittest.TestCase):
             done.stdout.decode(), f"{self.topic} 0 1\n" * 5 +
             "finished 5, repeated 0, skipped 0, dead-lettered 0\n")
 
+    def test_the_group_names_a_worker(self) -> None:
+        self.send(b"a\n")
+        worker, _ = self.start(": > ready; sleep 600")
+        self.assertIn(
+            f" pid-{worker.pid}@{os.uname().nodename} ",
+            self.quorate("group", "describe", self.topic).stdout.decode())
+
     def test_unread_input(self) -> None:
         self.send(b"v" * 1_000_000 + b"\n")
         self.assertIn(b"finished 1,", self.work("true").stdout)
