@@ -11,6 +11,7 @@ script_tests({
     "moved_broker": BROKERD,
     "produce_consume": BROKERD,
     "repeated_format": BROKERD,
+    "replay_advice": BROKERD,
     "replica_count": BROKERD,
     "set_aside_logs": BROKERD,
     "stale_endpoints": BROKERD,

@@ -13,6 +13,8 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_replace.h"
 #include "absl/strings/string_view.h"
 #include "absl/time/time.h"
 #include "broker/client/client_options.h"
@@ -198,10 +200,27 @@ std::string ProgressText(const broker::ProducerStats& stats) {
                       " failed, ", stats.unsettled, " in flight");
 }
 
+// Returns the flags for a replay. Servers that were refused would be refused
+// again, so the user must name the brokers, unless a pin alone chooses them.
+std::string ReplayFlags(const Context& context, const Tally& tally) {
+  const std::string& flags = context.console().destination_flags;
+  if (!tally.dead_causes().contains("WrongEnsemble")) return flags;
+  const GlobalOptions& given = context.options();
+  const auto flag = [](const char* name,
+                       const std::vector<std::string>& lists) {
+    return absl::StrCat(" ", name, " ", QuoteWord(absl::StrJoin(lists, ",")));
+  };
+  const std::string kept =
+      absl::StrReplaceAll(flags, {{flag("--brokers", given.brokers), ""},
+                                  {flag("--endpoints", given.endpoints), ""}});
+  if (kept == flags && !given.pin_file.empty()) return flags;
+  return kept + " --brokers HOST:PORT,...";
+}
+
 // The error that tells that not all was acknowledged.
-absl::Status Verdict(const Console& console, const ProduceOptions& options,
-                     int64_t dead, int64_t failed,
-                     const absl::Status& first_failure) {
+absl::Status Verdict(const std::string& replay_flags,
+                     const ProduceOptions& options, int64_t dead,
+                     int64_t failed, const absl::Status& first_failure) {
   if (dead == 0 && failed == 0) return absl::OkStatus();
 
   std::string text;
@@ -218,8 +237,7 @@ absl::Status Verdict(const Console& console, const ProduceOptions& options,
                               : " messages are dead letters; to send them",
                     " again: quorate dlq replay ",
                     options.dlq.empty() ? "--queue " : "--spool ",
-                    QuoteWord(options.dlq + options.dlq_topic),
-                    console.destination_flags);
+                    QuoteWord(options.dlq + options.dlq_topic), replay_flags);
   }
   return KindError(absl::StatusCode::kAborted,
                    failed > 0 ? "NotDelivered" : "DeadLettered", text);
@@ -385,7 +403,7 @@ absl::Status Run(Context& context, const ProduceOptions& options) {
   PrintSummary(context.console(), stats, tally, read, interrupted);
   if (!input.ok()) return input;
   const absl::Status verdict =
-      Verdict(context.console(), options, stats.dead_lettered,
+      Verdict(ReplayFlags(context, tally), options, stats.dead_lettered,
               stats.failed + tally.refused(), tally.first_failure());
   return interrupted ? Interrupted(read, unsent, verdict) : verdict;
 }
