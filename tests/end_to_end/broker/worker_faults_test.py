@@ -1,12 +1,15 @@
 """Two workers run failing jobs, while they and the controller are killed.
 
-They share a database, or have one each, which can be lost.
+They share a database, or have one each, which can be lost. A third test signals
+all of a worker's processes, fills its disk, and feeds a next stage.
 The jobs' own log is the judge. QUORATE_SEED chooses the jobs and faults.
 """
 
+import contextlib
 import json
 import os
 import random
+import signal
 import subprocess
 import tempfile
 import time
@@ -25,7 +28,12 @@ SCRIPT = """
 read -r name failures ticks
 place="$0 $QUORATE_MESSAGE_PARTITION $QUORATE_MESSAGE_OFFSET"
 log() { echo "$name $$ $place $1" >> log; }
+trap 'exit 0' TERM
 log start
+[ -e next ] && for part in a b; do
+  echo "$name$part" |
+    "$QUORATE" produce next --id "$QUORATE_MESSAGE_ID" > /dev/null
+done
 if mv hold held 2> /dev/null; then
   echo "$place" > held
   while [ -e held ]; do sleep 0.05; done
@@ -34,6 +42,16 @@ fi
 [ "$QUORATE_MESSAGE_ATTEMPT" -gt "$failures" ] || exit 1
 log success
 """
+
+
+def family_of(pid: int) -> list[int]:
+    """Returns a process and its descendants, the parents first."""
+    family = [pid]
+    with contextlib.suppress(OSError):
+        for child in Path(
+                f"/proc/{pid}/task/{pid}/children").read_text().split():
+            family += family_of(int(child))
+    return family
 
 
 def losses(log: list[str], jobs: set[str]) -> set[str]:
@@ -91,6 +109,7 @@ class WorkerFaultsTest(unittest.TestCase):
         (self.folder / "log").touch()
         self.topic = self.id().rpartition(".test_")[2]
         self.draw = random.Random(SEED)
+        self.wrapper: list[str] = []
 
     def quorate(self, *words: str, lines: str = "") -> str:
         return subprocess.run([QUORATE, *words],
@@ -104,8 +123,8 @@ class WorkerFaultsTest(unittest.TestCase):
     def start_worker(self, database: str,
                      *options: str) -> subprocess.Popen[bytes]:
         worker = subprocess.Popen([
-            QUORATE, "process", self.topic, "--group", self.topic, "--db",
-            database, "--dlq", "spool", "--attempts",
+            *self.wrapper, QUORATE, "process", self.topic, "--group",
+            self.topic, "--db", database, "--dlq", "spool", "--attempts",
             str(ATTEMPTS), "--until-end", *options, "--", "sh", "-c", SCRIPT,
             database
         ],
@@ -226,6 +245,64 @@ class WorkerFaultsTest(unittest.TestCase):
                                                       "--follow-group")
             (self.folder / "held").unlink()
         self.judge(workers.values(), needless_repeats)
+
+    def mount_small_disk(self) -> Path:
+        """Gives the workers a folder "disk", and returns our path to it."""
+        (self.folder / "disk").mkdir()
+        owner = subprocess.Popen([
+            "unshare", "--map-root-user", "--mount", "sh", "-c",
+            "mount -t tmpfs -o size=16m none disk && : > mounted &&"
+            " exec sleep 3600"
+        ],
+                                 cwd=self.folder)
+        self.addCleanup(owner.wait)
+        self.addCleanup(owner.kill)
+        self.await_that("the disk is mounted", (self.folder / "mounted").exists)
+        self.wrapper = [
+            "nsenter", f"--target={owner.pid}", "--user", "--mount", "--wd",
+            "--preserve-credentials"
+        ]
+        return Path(f"/proc/{owner.pid}/cwd/disk")
+
+    def test_signals_and_a_full_disk(self) -> None:
+        ballast = self.mount_small_disk() / "ballast"
+        held = self.folder / "held"
+        self.quorate("topic", "create", "next", "--partitions", "4")
+        (self.folder / "next").touch()
+        self.send_jobs()
+        worker = self.start_worker("disk/db", "--drain", "1m")
+        for fault in self.in_time(["signal", "signal", "disk"]):
+            if fault == "disk":
+                # Only a new write-ahead log is sure to need more space.
+                worker.terminate()
+                worker.wait(timeout=60)
+            (self.folder / "hold").touch()
+            if fault == "disk":
+                worker = self.start_worker("disk/db")
+            self.await_that("a job is held",
+                            lambda: held.exists() and held.read_text())
+            if fault == "disk":
+                with self.assertRaises(OSError):
+                    ballast.write_bytes(bytes(16 << 20))
+                held.unlink()
+                with self.subTest("a full disk stops the worker"):
+                    self.assertNotEqual(worker.wait(timeout=60), 0)
+                worker.kill()
+                ballast.unlink()
+            else:
+                for pid in family_of(worker.pid):
+                    with contextlib.suppress(ProcessLookupError):
+                        os.kill(pid, signal.SIGTERM)
+            worker.wait(timeout=60)
+            held.unlink(missing_ok=True)
+            worker = self.start_worker("disk/db", "--drain", "1m")
+        with self.subTest("no job is lost"):
+            self.judge([worker, self.start_worker("disk/db")], violations)
+        lines = self.quorate("process", "next", "--group", "next", "--db",
+                             "next.db", "--until-end", "--", "sh", "-c",
+                             "cat; echo").splitlines()[:-1]
+        self.assertCountEqual(
+            lines, [name + part for name in self.jobs for part in "ab"])
 
     def test_the_judges_can_fail(self) -> None:
         def judge(*log: str) -> str:
