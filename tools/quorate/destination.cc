@@ -4,6 +4,7 @@
 #include <cstdlib>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -12,10 +13,12 @@
 #include "absl/strings/str_join.h"
 #include "coord/base/status_macros.h"
 #include "coord/runtime/host_port.h"
+#include "tools/cluster/cluster_ensembles.h"
 #include "tools/cluster/cluster_file.h"
 #include "tools/common/atomic_file.h"
 #include "tools/common/failure.h"
 #include "tools/common/words.h"
+#include "tools/quorate/pin_file.h"
 
 namespace quorate::tools {
 namespace {
@@ -28,60 +31,141 @@ std::optional<std::string> Variable(const char* name) {
   return value;
 }
 
-// Returns each endpoint once.
-absl::StatusOr<Addresses> ParseLists(const std::vector<std::string>& lists) {
+// Returns each address once.
+absl::StatusOr<Addresses> ParseList(const std::string& list) {
+  ASSIGN_OR_RETURN(const Addresses parsed, server::ParseEndpoints(list));
   Addresses all;
-  for (const std::string& list : lists) {
-    ASSIGN_OR_RETURN(const Addresses endpoints, server::ParseEndpoints(list));
-    for (const std::string& endpoint : endpoints) {
-      if (std::ranges::count(all, endpoint) == 0) all.push_back(endpoint);
-    }
+  for (const std::string& address : parsed) {
+    if (std::ranges::count(all, address) == 0) all.push_back(address);
   }
   return all;
 }
 
 template <typename Server>
-bool AreAmong(const Addresses& lists, const std::vector<Server>& servers) {
-  const absl::StatusOr<Addresses> addresses = ParseLists(lists);
+bool AreAmong(const std::string& list, const std::vector<Server>& servers) {
+  const absl::StatusOr<Addresses> addresses = ParseList(list);
   return addresses.ok() &&
          std::ranges::all_of(*addresses, [&](const std::string& address) {
            return std::ranges::count(servers, address, &Server::address) > 0;
          });
 }
 
-bool AreMembersIn(const Addresses& lists, const std::string& directory) {
-  return AreMembersOf(lists, LoadCluster(directory).value_or(ClusterFile()));
+bool AreMembersIn(const std::string& list, const std::string& directory) {
+  return AreAmong(list, LoadCluster(directory).value_or(ClusterFile()).members);
 }
 
-Setting SettingOf(const Destination& all, Setting flag, const char* variable,
-                  const std::optional<std::string>& value) {
-  if (!all.endpoints.empty() || !all.brokers.empty() || !all.directory.empty())
-    return flag;
-  return {variable, value.value_or(""), /*is_variable=*/true};
-}
-
-absl::StatusOr<Addresses> BrokersOf(const std::string& directory) {
+absl::StatusOr<Addresses> MembersIn(const std::string& directory) {
   ASSIGN_OR_RETURN(const ClusterFile cluster, LoadCluster(directory));
-  Addresses endpoints = cluster.BrokerAddresses();
-  if (endpoints.empty()) {
-    return LocalError(absl::StrCat(
-        directory, " has no brokers; to start some: quorate cluster up --dir ",
-        directory, " --brokers 3"));
+  return cluster.MemberAddresses();
+}
+
+absl::StatusOr<Addresses> BrokersIn(const std::string& directory) {
+  ASSIGN_OR_RETURN(const ClusterFile cluster, LoadCluster(directory));
+  if (!cluster.BrokerAddresses().empty()) return cluster.BrokerAddresses();
+  return LocalError(absl::StrCat(
+      directory, " has no brokers; to start some: quorate cluster up --dir ",
+      directory, " --brokers 3"));
+}
+
+// The rule of precedence.
+void ChooseSettings(const DestinationOptions& given, Destination& to) {
+  to.members = {"--endpoints", absl::StrJoin(given.endpoints, ",")};
+  to.brokers = {"--brokers", absl::StrJoin(given.brokers, ",")};
+  to.directory = {"--dir", given.directory};
+  if (to.members.IsSet() || to.brokers.IsSet() || to.directory.IsSet()) return;
+  const auto variable = [](const char* name, const auto& value) {
+    return Setting{name, value.value_or(""), /*is_variable=*/true};
+  };
+  to.members = variable("QUORATE_ENDPOINTS", given.endpoints_variable);
+  to.brokers = variable("QUORATE_BROKERS", given.brokers_variable);
+  to.directory = variable("QUORATE_DIR", given.directory_variable);
+}
+
+void FindMembers(const DestinationOptions& given, Destination& to) {
+  if (to.members.IsSet()) {
+    to.member_addresses = ParseList(to.members.value);
+  } else if (to.directory.IsSet()) {
+    to.cluster_of_members = to.directory.value;
+    to.member_addresses = MembersIn(to.directory.value);
+  } else if (to.members.is_variable &&
+             (given.endpoints_variable || given.directory_variable)) {
+    // An empty variable was meant to name something.
+    to.member_addresses = UsageError(absl::StrCat(
+        "no endpoints given: ",
+        given.endpoints_variable ? "QUORATE_ENDPOINTS" : "QUORATE_DIR",
+        " is empty; set it, or pass --endpoints HOST:PORT,... or --dir DIR"));
+  } else {
+    to.uses_default = true;
+    to.member_addresses = Addresses{kDefaultEndpoint};
   }
-  return endpoints;
+}
+
+absl::StatusOr<Addresses> FindBrokers(const DestinationOptions& given,
+                                      const Destination& to) {
+  if (to.brokers.IsSet()) return ParseList(to.brokers.value);
+  if (to.directory.IsSet() && to.local_cluster.ok())
+    return BrokersIn(to.directory.value);
+  if (!to.uses_default || !given.brokers_variable) return Addresses();
+  return UsageError(
+      "no brokers given: QUORATE_BROKERS is empty; set it, or pass --brokers "
+      "HOST:PORT,... or --endpoints HOST:PORT,...");
+}
+
+// No flag switches QUORATE_DIR off here, as long as it agrees with that flag.
+absl::StatusOr<std::string> FindLocalCluster(const DestinationOptions& given) {
+  std::string local = given.directory.empty()
+                          ? given.directory_variable.value_or("")
+                          : given.directory;
+  if (local.empty()) {
+    return UsageError(
+        "no cluster directory given; pass --dir DIR or set QUORATE_DIR. To "
+        "create a cluster: quorate cluster up --dir DIR");
+  }
+  if (given.endpoints.empty() ||
+      AreMembersIn(absl::StrJoin(given.endpoints, ","), local)) {
+    return local;
+  }
+  return UsageError(absl::StrCat(
+      "this command acts on the local cluster in ", local,
+      ", but --endpoints names other members; omit --endpoints, or pass the "
+      "--dir of their cluster"));
+}
+
+void FindTlsFiles(const DestinationOptions& given, Destination& to) {
+  const std::string list = given.endpoints.empty() && given.directory.empty()
+                               ? given.endpoints_variable.value_or("")
+                               : "";
+  to.tls = given.tls_variables;
+  if (to.local_cluster.ok() &&
+      (list.empty() || AreMembersIn(list, *to.local_cluster))) {
+    to.tls = LoadCluster(*to.local_cluster, storage::Copies::kTakenForRescue)
+                 .value_or(ClusterFile())
+                 .tls;
+  }
+  for (const auto file :
+       {&TlsFiles::cert, &TlsFiles::key, &TlsFiles::ca, &TlsFiles::roles}) {
+    if (!(given.tls.*file).empty()) to.tls.*file = given.tls.*file;
+  }
+}
+
+// Also finds out whether the lists beside the directory are its own.
+absl::StatusOr<std::string> ReadDirectory(Destination& to) {
+  if (to.directory.IsSet() && (to.members.IsSet() || to.brokers.IsSet())) {
+    const absl::StatusOr<ClusterFile> cluster =
+        LoadCluster(to.directory.value, storage::Copies::kTakenForRescue);
+    if (!cluster.ok()) {
+      return WithHint(cluster.status(), "to use only the listed servers, " +
+                                            to.directory.Removal());
+    }
+    to.members.is_local = AreAmong(to.members.value, cluster->members);
+    to.brokers.is_local = AreAmong(to.brokers.value, cluster->brokers);
+  }
+  return EnsembleIn(to.directory.value);
 }
 
 }  // namespace
 
-bool AreMembersOf(const Addresses& lists, const ClusterFile& cluster) {
-  return AreAmong(lists, cluster.members);
-}
-
-bool AreBrokersOf(const Addresses& lists, const ClusterFile& cluster) {
-  return AreAmong(lists, cluster.brokers);
-}
-
-void Destination::ReadVariables() {
+void DestinationOptions::ReadVariables() {
   endpoints_variable = Variable("QUORATE_ENDPOINTS");
   brokers_variable = Variable("QUORATE_BROKERS");
   directory_variable = Variable("QUORATE_DIR");
@@ -91,102 +175,7 @@ void Destination::ReadVariables() {
   tls_variables.roles = Variable("QUORATE_TLS_ROLES").value_or("");
 }
 
-Setting Destination::MembersSetting() const {
-  return SettingOf(*this, {"--endpoints", absl::StrJoin(endpoints, ",")},
-                   "QUORATE_ENDPOINTS", endpoints_variable);
-}
-
-Setting Destination::BrokersSetting() const {
-  return SettingOf(*this, {"--brokers", absl::StrJoin(brokers, ",")},
-                   "QUORATE_BROKERS", brokers_variable);
-}
-
-Setting Destination::DirectorySetting() const {
-  return SettingOf(*this, {"--dir", directory}, "QUORATE_DIR",
-                   directory_variable);
-}
-
-bool Destination::HasStaleDirectory() const {
-  const Setting local = DirectorySetting();
-  return local.IsSet() && local.is_variable &&
-         (MembersSetting().IsSet() || BrokersSetting().IsSet()) &&
-         !FileExists(ClusterFilePath(local.value));
-}
-
-std::string Destination::ClusterOfMembers() const {
-  if (!endpoints.empty()) return "";
-  if (!directory.empty()) return directory;
-  if (!endpoints_variable.value_or("").empty()) return "";
-  return directory_variable.value_or("");
-}
-
-// An empty variable was meant to name something, so the default is not used.
-bool Destination::UsesDefault() const {
-  return endpoints.empty() && directory.empty() && !endpoints_variable &&
-         !directory_variable;
-}
-
-absl::StatusOr<Addresses> Destination::Members() const {
-  if (UsesDefault()) return Addresses{kDefaultEndpoint};
-  if (!endpoints.empty()) return ParseLists(endpoints);
-  if (const std::string local = ClusterOfMembers(); !local.empty()) {
-    ASSIGN_OR_RETURN(const ClusterFile cluster, LoadCluster(local));
-    return cluster.MemberAddresses();
-  }
-  const std::string list = endpoints_variable.value_or("");
-  if (!list.empty()) return ParseLists({list});
-  return UsageError(absl::StrCat(
-      "no endpoints given: ",
-      endpoints_variable ? "QUORATE_ENDPOINTS" : "QUORATE_DIR",
-      " is empty; set it, or pass --endpoints HOST:PORT,... or --dir DIR"));
-}
-
-absl::StatusOr<Addresses> Destination::Brokers(
-    const std::vector<std::string>& lists) const {
-  if (!lists.empty()) return ParseLists(lists);
-  if (const Setting list = BrokersSetting(); list.IsSet())
-    return ParseLists({list.value});
-  if (DirectorySetting().IsSet() && !HasStaleDirectory() && Directory().ok())
-    return BrokersOf(DirectorySetting().value);
-  if (!UsesDefault() || !brokers_variable) return Addresses();
-  return UsageError(
-      "no brokers given: QUORATE_BROKERS is empty; set it, or pass --brokers "
-      "HOST:PORT,... or --endpoints HOST:PORT,...");
-}
-
-absl::StatusOr<std::string> Destination::Directory() const {
-  std::string local =
-      directory.empty() ? directory_variable.value_or("") : directory;
-  if (local.empty()) {
-    return UsageError(
-        "no cluster directory given; pass --dir DIR or set QUORATE_DIR. To "
-        "create a cluster: quorate cluster up --dir DIR");
-  }
-  if (endpoints.empty() || AreMembersIn(endpoints, local)) return local;
-  return UsageError(absl::StrCat(
-      "this command acts on the local cluster in ", local,
-      ", but --endpoints names other members; omit --endpoints, or pass the "
-      "--dir of their cluster"));
-}
-
-TlsFiles Destination::Tls() const {
-  TlsFiles files = tls_variables;
-  const absl::StatusOr<std::string> local = Directory();
-  const std::string list = endpoints_variable.value_or("");
-  if (local.ok() && (!endpoints.empty() || !ClusterOfMembers().empty() ||
-                     AreMembersIn({list}, *local))) {
-    files = LoadCluster(*local, storage::Copies::kTakenForRescue)
-                .value_or(ClusterFile())
-                .tls;
-  }
-  for (const auto file :
-       {&TlsFiles::cert, &TlsFiles::key, &TlsFiles::ca, &TlsFiles::roles}) {
-    if (!(tls.*file).empty()) files.*file = tls.*file;
-  }
-  return files;
-}
-
-std::string Destination::Flags() const {
+std::string DestinationOptions::Flags() const {
   std::string flags;
   const auto add = [&flags](const char* flag, const std::string& value) {
     if (!value.empty())
@@ -200,6 +189,23 @@ std::string Destination::Flags() const {
   add("--tls-key", tls.key);
   add("--tls-ca", tls.ca);
   return flags;
+}
+
+Destination ResolveDestination(const DestinationOptions& options) {
+  Destination to;
+  ChooseSettings(options, to);
+  FindMembers(options, to);
+  if (to.directory.is_variable && (to.members.IsSet() || to.brokers.IsSet()) &&
+      !FileExists(ClusterFilePath(to.directory.value))) {
+    to.stale_directory = std::exchange(to.directory.value, "");
+  }
+  to.local_cluster = FindLocalCluster(options);
+  to.broker_addresses = FindBrokers(options, to);
+  to.directory_ensemble = ReadDirectory(to);
+  FindTlsFiles(options, to);
+  to.pin_file = options.pin_file;
+  if (!to.pin_file.empty()) to.pin = LoadPin(to.pin_file);
+  return to;
 }
 
 }  // namespace quorate::tools

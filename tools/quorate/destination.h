@@ -11,29 +11,15 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "coord/client/session.h"
 #include "coord/runtime/tls/files.h"
-#include "tools/cluster/cluster_file.h"
 
 namespace quorate::tools {
 
 inline constexpr char kDefaultEndpoint[] = "127.0.0.1:7400";
 
-// A flag or a variable that names servers.
-struct Setting {
-  bool IsSet() const { return !value.empty(); }
-
-  std::string name;
-  std::string value;
-  bool is_variable = false;
-};
-
-// Whether `lists` have only addresses of that cluster's members or brokers.
-bool AreMembersOf(const std::vector<std::string>& lists,
-                  const ClusterFile& cluster);
-bool AreBrokersOf(const std::vector<std::string>& lists,
-                  const ClusterFile& cluster);
-
-struct Destination {
+// What the user has given.
+struct DestinationOptions {
   // The flags; empty if absent. Each string may be a list.
   std::vector<std::string> endpoints = {};
   std::vector<std::string> brokers = {};  // only some commands take it
@@ -50,39 +36,57 @@ struct Destination {
 
   void ReadVariables();
 
-  // The flag, or the variable unless a flag has switched it off. These are
-  // pure.
-  Setting MembersSetting() const;
-  Setting BrokersSetting() const;
-  Setting DirectorySetting() const;
-  // Whether QUORATE_DIR holds no cluster, while another variable names servers.
-  // It then names nothing, because it may have outlived its cluster.
-  bool HasStaleDirectory() const;
-
-  // The local cluster that Members() takes its addresses from, or "".
-  std::string ClusterOfMembers() const;
-  bool UsesDefault() const;
-
-  // These return Usage if nothing is named, a list is malformed, or --endpoints
-  // names something else, and Local if a directory holds no such cluster.
-
-  // The list of members, or else those of the local cluster or the default.
-  absl::StatusOr<std::vector<std::string>> Members() const;
-  // `lists`, or else the list of brokers, or those of the local cluster. An
-  // empty result means that the ensemble of Members() is to be asked.
-  absl::StatusOr<std::vector<std::string>> Brokers(
-      const std::vector<std::string>& lists) const;
-  // The first of --dir and QUORATE_DIR, for a command for a local cluster.
-  absl::StatusOr<std::string> Directory() const;
-
-  // The flags. What they leave open comes from the local cluster that the
-  // command acts on, or without one from the variables.
-  TlsFiles Tls() const;
-
   // The flags above, quoted, and each after a space. A printed command ends in
   // them, so that it goes where this one went.
   std::string Flags() const;
 };
+
+// A flag or a variable that names servers.
+struct Setting {
+  bool IsSet() const { return !value.empty(); }
+  // Returns "unset QUORATE_DIR", or "omit --dir".
+  std::string Removal() const {
+    return (is_variable ? "unset " : "omit ") + name;
+  }
+
+  std::string name = {};
+  std::string value = {};
+  bool is_variable = false;
+  bool is_local = false;  // a list of only the named local cluster's servers
+};
+
+// Where those options lead. An error fails only a command that needs the field.
+struct Destination {
+  // The flags, or else the variables.
+  Setting members = {};
+  Setting brokers = {};
+  Setting directory = {};
+  // A QUORATE_DIR that holds no cluster, while another variable names servers.
+  // It may have outlived its cluster, so it is left out of `directory`.
+  std::string stale_directory = {};
+
+  // The list of members, or else those of the local cluster or the default.
+  absl::StatusOr<std::vector<std::string>> member_addresses;
+  std::string cluster_of_members = {};  // set if they are the local cluster's
+  bool uses_default = false;
+  // The list of brokers, or else those of the local cluster. If it is empty,
+  // the members are to be asked.
+  absl::StatusOr<std::vector<std::string>> broker_addresses;
+  // The first of --dir and QUORATE_DIR, for a command for a local cluster.
+  absl::StatusOr<std::string> local_cluster;
+
+  std::string pin_file = {};
+  absl::StatusOr<client::Pin> pin = client::Pin();
+  // The id of the ensemble in `directory`, or "" if that is unknown.
+  absl::StatusOr<std::string> directory_ensemble = std::string();
+
+  // The flags. What they leave open comes from the local cluster that the
+  // command acts on, or without one from the variables.
+  TlsFiles tls = {};
+};
+
+// Reads the pin file and the local cluster, and asks no server.
+Destination ResolveDestination(const DestinationOptions& options);
 
 }  // namespace quorate::tools
 

@@ -2,6 +2,7 @@
 
 #include <filesystem>
 #include <string>
+#include <vector>
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
@@ -22,49 +23,83 @@ class DestinationTest : public testing::Test {
     cluster.members.push_back({.id = 1, .address = "a:1", .metrics = "a:3"});
     cluster.brokers.push_back({.id = 1, .address = "a:2", .metrics = "a:4"});
     ASSERT_TRUE(SaveCluster(local_, cluster).ok());
-    named_.directory_variable = local_;
+    given_.directory_variable = local_;
   }
 
+  Destination Resolve() const { return ResolveDestination(given_); }
+
   const std::string local_ = testing::TempDir() + "/cluster";
-  Destination named_;
+  DestinationOptions given_;
 };
 
+TEST_F(DestinationTest, EachFlagSwitchesAllVariablesOff) {
+  given_.endpoints_variable = "b:1";
+  given_.brokers_variable = "c:1";
+  const auto names = [](const DestinationOptions& given) {
+    const Destination to = ResolveDestination(given);
+    std::string all;
+    for (const Setting& setting : {to.members, to.brokers, to.directory})
+      all += setting.IsSet() ? setting.name + " " : "";
+    return all;
+  };
+  EXPECT_EQ(names(given_), "QUORATE_ENDPOINTS QUORATE_BROKERS QUORATE_DIR ");
+  std::vector<DestinationOptions> with(4, given_);
+  with[0].endpoints = {"d:1"};
+  with[1].brokers = {"d:1"};
+  with[2].directory = "d";
+  with[3].pin_file = "d";
+  EXPECT_EQ(names(with[0]), "--endpoints ");
+  EXPECT_EQ(names(with[1]), "--brokers ");
+  EXPECT_EQ(names(with[2]), "--dir ");
+  EXPECT_EQ(names(with[3]), names(given_));
+}
+
 TEST_F(DestinationTest, OtherEndpointsNeverLeadToWhatAVariableNames) {
-  named_.endpoints = {"b:1, http://b:2,", "b:1"};
-  named_.brokers_variable = "c:1";
-  EXPECT_THAT(named_.Members().value(), ElementsAre("b:1", "b:2"));
-  EXPECT_EQ(KindOf(named_.Directory().status()), "Usage");
-  EXPECT_THAT(named_.Brokers({}).value(), ElementsAre());
-  EXPECT_THAT(named_.Brokers({"b:3"}).value(), ElementsAre("b:3"));
+  given_.endpoints = {"b:1, http://b:2,", "b:1"};
+  given_.brokers_variable = "c:1";
+  EXPECT_THAT(Resolve().member_addresses.value(), ElementsAre("b:1", "b:2"));
+  EXPECT_EQ(KindOf(Resolve().local_cluster.status()), "Usage");
+  EXPECT_THAT(Resolve().broker_addresses.value(), ElementsAre());
+  given_.brokers = {"b:3"};
+  EXPECT_THAT(Resolve().broker_addresses.value(), ElementsAre("b:3"));
 }
 
 TEST_F(DestinationTest, AFlagSwitchesTheLocalClustersBrokersOff) {
-  EXPECT_THAT(named_.Brokers({}).value(), ElementsAre("a:2"));
-  named_.endpoints = {"a:1"};
-  EXPECT_EQ(named_.Directory().value(), local_);
-  EXPECT_THAT(named_.Brokers({}).value(), ElementsAre());
+  EXPECT_THAT(Resolve().broker_addresses.value(), ElementsAre("a:2"));
+  given_.endpoints = {"a:1"};
+  EXPECT_EQ(Resolve().local_cluster.value(), local_);
+  EXPECT_THAT(Resolve().broker_addresses.value(), ElementsAre());
+}
+
+TEST_F(DestinationTest, AListIsLocalIfItHasOnlyTheClustersServers) {
+  given_.endpoints_variable = "a:1";
+  given_.brokers_variable = "a:2,b:2";
+  EXPECT_TRUE(Resolve().members.is_local);
+  EXPECT_FALSE(Resolve().brokers.is_local);
 }
 
 TEST_F(DestinationTest, AVariableThatHoldsNoClusterNamesNothing) {
-  named_.endpoints_variable = "b:1";
-  EXPECT_FALSE(named_.HasStaleDirectory());
-  named_.directory_variable = local_ + "/gone";
-  EXPECT_TRUE(named_.HasStaleDirectory());
-  EXPECT_THAT(named_.Brokers({}).value(), ElementsAre());
+  given_.endpoints_variable = "b:1";
+  EXPECT_EQ(Resolve().stale_directory, "");
+  given_.directory_variable = local_ + "/gone";
+  EXPECT_EQ(Resolve().stale_directory, local_ + "/gone");
+  EXPECT_FALSE(Resolve().directory.IsSet());
+  EXPECT_THAT(Resolve().broker_addresses.value(), ElementsAre());
 }
 
 TEST_F(DestinationTest, OnlyFlagsAreRepeated) {
-  EXPECT_EQ(named_.Flags(), "");
-  named_.endpoints = {"a:1", "b:1"};
-  named_.pin_file = "my pin";
-  EXPECT_EQ(named_.Flags(), " --endpoints a:1,b:1 --pin-file 'my pin'");
+  EXPECT_EQ(given_.Flags(), "");
+  given_.endpoints = {"a:1", "b:1"};
+  given_.pin_file = "my pin";
+  EXPECT_EQ(given_.Flags(), " --endpoints a:1,b:1 --pin-file 'my pin'");
 }
 
 TEST_F(DestinationTest, TheDefaultIsUsedOnlyIfNothingIsSet) {
-  named_ = {};
-  EXPECT_THAT(named_.Members().value(), ElementsAre("127.0.0.1:7400"));
-  named_.endpoints_variable = "";
-  EXPECT_EQ(KindOf(named_.Members().status()), "Usage");
+  given_ = {};
+  EXPECT_THAT(Resolve().member_addresses.value(),
+              ElementsAre("127.0.0.1:7400"));
+  given_.endpoints_variable = "";
+  EXPECT_EQ(KindOf(Resolve().member_addresses.status()), "Usage");
 }
 
 }  // namespace

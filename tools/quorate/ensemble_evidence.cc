@@ -4,19 +4,12 @@
 #include <optional>
 #include <stop_token>
 #include <string>
-#include <utility>
 #include <vector>
 
-#include "absl/strings/str_cat.h"
 #include "broker/client/admin.h"
-#include "coord/base/status_macros.h"
 #include "coord/client/addresses.h"
 #include "coord/client/ensemble_census.h"
-#include "tools/cluster/cluster_ensembles.h"
-#include "tools/cluster/cluster_file.h"
-#include "tools/common/failure.h"
 #include "tools/common/parallel.h"
-#include "tools/quorate/pin_file.h"
 
 namespace quorate::tools {
 namespace {
@@ -38,33 +31,6 @@ ServerAnswers CollectAnswers(const std::vector<std::string>& list,
 }
 
 }  // namespace
-
-absl::StatusOr<EnsembleEvidence> ReadEvidence(const Destination& destination) {
-  EnsembleEvidence evidence;
-  if (!destination.pin_file.empty()) {
-    ASSIGN_OR_RETURN(client::Pin pin, LoadPin(destination.pin_file));
-    evidence.pin_file = std::move(pin.ensemble_id);
-  }
-  const Setting directory = destination.DirectorySetting();
-  if (!directory.IsSet() || destination.HasStaleDirectory()) return evidence;
-  const Setting members = destination.MembersSetting();
-  const Setting brokers = destination.BrokersSetting();
-  if (members.IsSet() || brokers.IsSet()) {
-    const absl::StatusOr<ClusterFile> cluster =
-        LoadCluster(directory.value, storage::Copies::kTakenForRescue);
-    if (!cluster.ok()) {
-      return WithHint(cluster.status(),
-                      absl::StrCat("to use only the listed servers, ",
-                                   directory.is_variable ? "unset " : "omit ",
-                                   directory.name));
-    }
-    evidence.directory_has_cluster = true;
-    evidence.members_are_local = AreMembersOf({members.value}, *cluster);
-    evidence.brokers_are_local = AreBrokersOf({brokers.value}, *cluster);
-  }
-  evidence.directory = EnsembleIn(directory.value);
-  return evidence;
-}
 
 ServerAnswers AskMembersForEnsemble(
     client::AdminOptions options,

@@ -1,4 +1,4 @@
-// Finds out which ensembles a command's names stand for; see one_ensemble.h.
+// Asks the servers of a list for their ensembles; see one_ensemble.h.
 
 #ifndef QUORATE_TOOLS_QUORATE_ENSEMBLE_EVIDENCE_H_
 #define QUORATE_TOOLS_QUORATE_ENSEMBLE_EVIDENCE_H_
@@ -6,19 +6,12 @@
 #include <functional>
 #include <string>
 
-#include "absl/status/statusor.h"
 #include "broker/client/client_options.h"
 #include "coord/client/admin.h"
 #include "proto/coord/v1/admin.pb.h"
-#include "tools/quorate/destination.h"
 #include "tools/quorate/one_ensemble.h"
 
 namespace quorate::tools {
-
-// Reads the pin file and the local cluster, and asks no server. Returns a Local
-// error if the pin file cannot be read, or if --dir holds no cluster and a list
-// is given too.
-absl::StatusOr<EnsembleEvidence> ReadEvidence(const Destination& destination);
 
 // Asks all endpoints at once, for `options.timeout_ms` at most. It waits for no
 // other after an answer that `is_enough`.

@@ -26,7 +26,7 @@ struct EnsembleName {
 
 EnsembleName NameOf(const Setting& setting) {
   return {absl::StrCat(setting.name, " (", Printable(setting.value, 200), ")"),
-          absl::StrCat(setting.is_variable ? "unset " : "omit ", setting.name)};
+          setting.Removal()};
 }
 
 std::string ClaimOf(const EnsembleName& name) {
@@ -65,60 +65,57 @@ absl::Status AddName(EnsembleName name, std::set<std::string> ensembles,
   return absl::OkStatus();
 }
 
-// A producer must outlast its members, and a silent server may be the only one
-// of the right ensemble. So with a list of brokers, a list counts only if all
-// its servers answer.
-std::set<std::string> EnsemblesIn(const ServerAnswers& answers,
-                                  bool needs_all) {
+}  // namespace
+
+std::set<std::string> ServerAnswers::Ensembles(bool needs_all) const {
   std::set<std::string> ensembles;
-  if (needs_all && answers.has_silent) return ensembles;
-  for (const auto& [address, id] : answers.ensemble_at) ensembles.insert(id);
+  if (needs_all && has_silent) return ensembles;
+  for (const auto& [address, id] : ensemble_at) ensembles.insert(id);
   return ensembles;
 }
-
-}  // namespace
 
 absl::StatusOr<std::string> FindOneEnsemble(const Destination& destination,
                                             ServerKind target,
                                             const EnsembleEvidence& evidence) {
-  const Setting directory = destination.DirectorySetting();
-  const Setting members = destination.MembersSetting();
-  const Setting brokers = destination.BrokersSetting();
+  ASSIGN_OR_RETURN(const client::Pin pin, destination.pin);
+  ASSIGN_OR_RETURN(const std::string local_id, destination.directory_ensemble);
+  const Setting& directory = destination.directory;
+  const Setting& members = destination.members;
   const std::string& pin_file = destination.pin_file;
   std::vector<EnsembleName> names;
   RETURN_IF_ERROR(AddName(
       {"the pin file " + pin_file,
        "reset the pin if its ensemble was replaced: rm " + QuoteWord(pin_file)},
-      {evidence.pin_file}, names));
-  if (directory.IsSet())
-    RETURN_IF_ERROR(AddName(NameOf(directory), {evidence.directory}, names));
+      {pin.ensemble_id}, names));
+  RETURN_IF_ERROR(AddName(NameOf(directory), {local_id}, names));
   RETURN_IF_ERROR(AddName({"the declaration", "use another declaration"},
                           {evidence.declaration}, names));
   const std::string id = names.empty() ? "" : *names.front().ensembles.begin();
 
   // Without an id, only its addresses can show that a list is the cluster's.
-  const auto check_is_local = [&](const Setting& list, bool is_local) {
-    if (!directory.IsSet() || !evidence.directory_has_cluster ||
-        !evidence.directory.empty() || !list.IsSet() || is_local) {
+  const auto check_is_local = [&](const Setting& list) {
+    if (!directory.IsSet() || !local_id.empty() || !list.IsSet() ||
+        list.is_local)
       return absl::OkStatus();
-    }
     return RefusalOf(
         NameOf(directory), NameOf(list),
         absl::StrCat(NameOf(list).label, " has servers that are not those of ",
                      NameOf(directory).label));
   };
-  RETURN_IF_ERROR(check_is_local(members, evidence.members_are_local));
+  RETURN_IF_ERROR(check_is_local(members));
+  const Setting& brokers = destination.brokers;
   const bool lists_brokers = target == ServerKind::kBrokers && brokers.IsSet();
   if (lists_brokers) {
-    RETURN_IF_ERROR(check_is_local(brokers, evidence.brokers_are_local));
-    RETURN_IF_ERROR(AddName(
-        NameOf(brokers), EnsemblesIn(evidence.brokers, lists_brokers), names));
+    RETURN_IF_ERROR(check_is_local(brokers));
+    RETURN_IF_ERROR(AddName(NameOf(brokers), evidence.brokers, names));
   }
-  if (members.IsSet() || destination.UsesDefault()) {
+  // A producer must outlast its members, and a silent member may be the only
+  // one of the right ensemble. So they overrule brokers only if all answer.
+  if (members.IsSet() || destination.uses_default) {
     RETURN_IF_ERROR(AddName(
         members.IsSet() ? NameOf(members)
                         : EnsembleName{kDefaultEndpoint, "pass --endpoints"},
-        EnsemblesIn(evidence.members, lists_brokers), names));
+        evidence.members.Ensembles(/*needs_all=*/lists_brokers), names));
   }
   return id;
 }

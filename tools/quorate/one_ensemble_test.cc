@@ -29,37 +29,33 @@ ServerAnswers AnswersFrom(const std::string& servers) {
 // `names` is a list of NAME=ENSEMBLES. A directory's "0" has no data yet, and a
 // list's "local" has only that directory's addresses.
 absl::StatusOr<std::string> Decide(ServerKind kind, const std::string& names) {
-  Destination named;
+  Destination to;
+  to.uses_default = true;
   EnsembleEvidence evidence;
   for (const auto word : absl::StrSplit(names, ' ', absl::SkipEmpty())) {
     const std::vector<std::string> parts = absl::StrSplit(word, '=');
     const std::string& name = parts[0];
     const std::string& value = parts[1];
-    if (name == "--endpoints") named.endpoints = {"m:1"};
-    if (name == "--brokers") named.brokers = {"b:1"};
-    if (name == "--dir") named.directory = "d";
-    if (name == "QUORATE_ENDPOINTS") named.endpoints_variable = "m:2";
-    if (name == "QUORATE_BROKERS") named.brokers_variable = "b:2";
-    if (name == "QUORATE_DIR") named.directory_variable = "v";
+    const Setting setting = {name, "x", name.starts_with("QUORATE"),
+                             value == "local"};
+    const ServerAnswers answers = AnswersFrom(setting.is_local ? "" : value);
     if (name == "pin") {
-      named.pin_file = "p";
-      evidence.pin_file = value;
+      to.pin_file = "p";
+      to.pin->ensemble_id = value;
     } else if (name == "declaration") {
       evidence.declaration = value;
     } else if (name == "--dir" || name == "QUORATE_DIR") {
-      evidence.directory_has_cluster = true;
-      evidence.directory = value == "0" ? "" : value;
+      to.directory = setting;
+      to.directory_ensemble = value == "0" ? "" : value;
+    } else if (name == "--brokers" || name == "QUORATE_BROKERS") {
+      to.brokers = setting;
+      evidence.brokers = answers.Ensembles(/*needs_all=*/true);
     } else {
-      const bool is_brokers = name == "--brokers" || name == "QUORATE_BROKERS";
-      if (value == "local") {
-        (is_brokers ? evidence.brokers_are_local : evidence.members_are_local) =
-            true;
-      } else {
-        (is_brokers ? evidence.brokers : evidence.members) = AnswersFrom(value);
-      }
+      if (name != "default") to.members = setting;
+      evidence.members = answers;
     }
   }
-  return FindOneEnsemble(named, kind, evidence);
+  return FindOneEnsemble(to, kind, evidence);
 }
 
 struct RuleRow {
@@ -77,16 +73,9 @@ constexpr RuleRow kRuleRows[] = {
     {kToMembers, "--endpoints=A", ""},
     {kToMembers, "--dir=A", "A"},
     {kToMembers, "pin=A --dir=A --endpoints=A", "A"},
-    // A flag switches the variables off, but not the pin file.
-    {kToMembers, "--endpoints=A QUORATE_DIR=B", ""},
-    {kToMembers, "--dir=A QUORATE_ENDPOINTS=B", "A"},
-    {kToBrokers, "--dir=A QUORATE_BROKERS=B", "A"},
-    {kToBrokers, "--endpoints=A QUORATE_BROKERS=B", ""},
-    {kToBrokers, "--brokers=A QUORATE_DIR=B QUORATE_ENDPOINTS=B", ""},
     {kToMembers, "pin=A --dir=B", nullptr, "rm p, or omit --dir"},
-    // What remains must agree.
     {kToMembers, "QUORATE_DIR=A QUORATE_ENDPOINTS=B", nullptr,
-     "QUORATE_DIR .v. names ensemble 41, but QUORATE_ENDPOINTS .m:2. names "
+     "QUORATE_DIR .x. names ensemble 41, but QUORATE_ENDPOINTS .x. names "
      "ensemble 42.*unset QUORATE_DIR, or unset QUORATE_ENDPOINTS"},
     {kToBrokers, "QUORATE_DIR=A QUORATE_BROKERS=B", nullptr,
      "unset QUORATE_BROKERS"},

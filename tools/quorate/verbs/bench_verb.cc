@@ -50,7 +50,7 @@ struct BenchOptions {
 // The members of the local cluster that is asked, if it is one.
 std::vector<WatchedProcess> MembersOf(Context& context) {
   std::vector<WatchedProcess> processes;
-  const std::string directory = context.options().ClusterOfMembers();
+  const std::string directory = context.destination().cluster_of_members;
   if (directory.empty()) return processes;
   const absl::StatusOr<ClusterFile> cluster = LoadCluster(directory);
   if (!cluster.ok()) return processes;

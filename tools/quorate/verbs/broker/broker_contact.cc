@@ -145,7 +145,7 @@ absl::Status CheckLocalBrokers(const Context& context,
 
 // Repeats the lookup for a running client, on any thread.
 std::vector<std::string> SearchBrokers(const Context& context, Accept accept) {
-  auto brokers = context.options().Brokers({});
+  auto brokers = ResolveDestination(context.options()).broker_addresses;
   if (brokers.ok() && brokers->empty()) {
     brokers = RegisteredBrokers(context, kSearchTimeout, accept);
   }
@@ -162,72 +162,69 @@ absl::Status AsWrongEnsemble(const absl::Status& refusal) {
 // Returns the function that accepts or refuses the ensemble of the brokers.
 // Members that are named beside them are first asked now, because silent ones
 // must not use up the timeout of a request.
-absl::StatusOr<broker::SharedPin::Store> NewPinStore(
-    const Context& context, EnsembleEvidence evidence) {
-  const GlobalOptions& named = context.options();
+absl::StatusOr<broker::SharedPin::Store> NewPinStore(const Context& context) {
+  const Destination& to = context.destination();
   client::AdminOptions members = {
-      .endpoints = {}, .timeout_ms = client::kCensusWaitMs, .tls = named.Tls()};
-  const auto brokers = named.Brokers({});
-  if (brokers.ok() && !brokers->empty() && named.MembersSetting().IsSet() &&
-      !evidence.members_are_local) {
-    ASSIGN_OR_RETURN(members.endpoints, named.Members());
-    evidence.members = AskMembersForEnsemble(members, [](const auto& member) {
+      .endpoints = {}, .timeout_ms = client::kCensusWaitMs, .tls = to.tls};
+  ServerAnswers answers;
+  if (to.broker_addresses.ok() && !to.broker_addresses->empty() &&
+      to.members.IsSet() && !to.members.is_local) {
+    ASSIGN_OR_RETURN(members.endpoints, to.member_addresses);
+    answers = AskMembersForEnsemble(members, [](const auto& member) {
       return !member.ensemble_id().empty();
     });
   }
-  return [&context, members, evidence](
+  return [&console = context.console(), to, members, answers](
              const std::string& id) mutable -> absl::StatusOr<std::string> {
-    const GlobalOptions& all = context.options();
-    const auto& answers = evidence.members.ensemble_at;
-    const auto is_of_id = [&](const auto& one) { return one.second == id; };
-    if (!answers.empty() && std::ranges::none_of(answers, is_of_id)) {
-      evidence.members = AskMembersForEnsemble(
-          members,
-          [&](const auto& member) { return member.ensemble_id() == id; });
-      evidence.brokers = {.ensemble_at = {{"", id}}};
-      const auto found = FindOneEnsemble(all, ServerKind::kBrokers, evidence);
+    const auto is_confirmed = [&] {
+      return answers.Ensembles(/*needs_all=*/false).contains(id);
+    };
+    if (!answers.ensemble_at.empty() && !is_confirmed()) {
+      answers = AskMembersForEnsemble(members, [&](const auto& member) {
+        return member.ensemble_id() == id;
+      });
+      const auto found = FindOneEnsemble(to, ServerKind::kBrokers,
+                                         {.members = answers, .brokers = {id}});
       if (!found.ok()) return AsWrongEnsemble(found.status());
     }
     // Beside a list of brokers, members that are all silent are only an outage.
-    if (!members.endpoints.empty() && std::ranges::none_of(answers, is_of_id) &&
-        (!answers.empty() || !all.BrokersSetting().IsSet())) {
-      const Setting source = all.BrokersSetting().IsSet()
-                                 ? all.BrokersSetting()
-                                 : all.DirectorySetting();
-      context.console().Warn(absl::StrCat("this command uses the brokers of ",
-                                          source.name, ", but no member in ",
-                                          all.MembersSetting().name,
-                                          " has confirmed their ensemble"));
+    if (!members.endpoints.empty() && !is_confirmed() &&
+        (!answers.ensemble_at.empty() || !to.brokers.IsSet())) {
+      console.Warn(
+          absl::StrCat("this command uses the brokers of ",
+                       (to.brokers.IsSet() ? to.brokers : to.directory).name,
+                       ", but no member in ", to.members.name,
+                       " has confirmed their ensemble"));
     }
     // It is written at once, because a consumer may run until it is killed.
-    const std::string& file = all.pin_file;
-    return file.empty() ? id : SaveFirstPin(context.console(), file, id);
+    return to.pin_file.empty() ? id : SaveFirstPin(console, to.pin_file, id);
   };
 }
 
 // Pins the ensemble that a file names, or else the first that the command's
 // clients find. Fails with WrongEnsemble if the command's names disagree.
 absl::Status PreparePin(const Context& context, broker::ClientOptions probe) {
-  const GlobalOptions& named = context.options();
-  ASSIGN_OR_RETURN(EnsembleEvidence evidence, ReadEvidence(named));
+  const Destination& to = context.destination();
+  ASSIGN_OR_RETURN(const std::string local_id, to.directory_ensemble);
+  EnsembleEvidence evidence;
   // The pin would refuse them too, but could not say what to unset.
-  if (!evidence.directory.empty() && named.BrokersSetting().IsSet() &&
-      !evidence.brokers_are_local) {
-    ASSIGN_OR_RETURN(probe.bootstrap, named.Brokers({}));
+  if (!local_id.empty() && to.brokers.IsSet() && !to.brokers.is_local) {
+    ASSIGN_OR_RETURN(probe.bootstrap, to.broker_addresses);
     probe.ensemble_id.clear();
     probe.call_timeout_ms = client::kCensusWaitMs;
-    evidence.brokers =
-        AskBrokersForEnsemble(std::move(probe), evidence.directory);
+    evidence.brokers = AskBrokersForEnsemble(std::move(probe), local_id)
+                           .Ensembles(/*needs_all=*/true);
   }
-  const auto id = FindOneEnsemble(named, ServerKind::kBrokers, evidence);
+  broker::SharedPin& pin = *context.options().broker_pin;
+  const auto id = FindOneEnsemble(to, ServerKind::kBrokers, evidence);
   if (id.ok()) {
-    ASSIGN_OR_RETURN(auto store, NewPinStore(context, std::move(evidence)));
-    named.broker_pin->SetStore(std::move(store));
-    named.broker_pin->Offer(*id);
+    ASSIGN_OR_RETURN(auto store, NewPinStore(context));
+    pin.SetStore(std::move(store));
+    pin.Offer(*id);
   } else {
-    named.broker_pin->Offer(AsWrongEnsemble(id.status()));
+    pin.Offer(AsWrongEnsemble(id.status()));
   }
-  return named.broker_pin->Get().status();
+  return pin.Get().status();
 }
 
 }  // namespace
@@ -256,7 +253,9 @@ absl::StatusOr<std::vector<std::string>> BrokerEndpoints(
     const Context& context, const std::vector<std::string>& lists,
     IfNoBroker if_none, Accept accept) {
   const bool keeps_searching = if_none == IfNoBroker::kKeepSearching;
-  auto brokers = context.options().Brokers(lists);
+  auto brokers = lists.empty()
+                     ? context.destination().broker_addresses
+                     : ResolveDestination({.brokers = lists}).broker_addresses;
   if (brokers.ok() && lists.empty())
     RETURN_IF_ERROR(CheckLocalBrokers(context, *brokers));
   if (!brokers.ok() || !brokers->empty()) return brokers;
@@ -275,7 +274,7 @@ absl::StatusOr<std::vector<std::string>> BrokerEndpoints(
   if (has_none && keeps_searching) {
     return absl::UnavailableError("none is registered with the ensemble");
   }
-  if (!has_none && (keeps_searching || !context.options().UsesDefault())) {
+  if (!has_none && (keeps_searching || !context.destination().uses_default)) {
     return brokers;
   }
   return UsageError(
@@ -296,16 +295,15 @@ absl::StatusOr<std::vector<std::string>> BrokersOfPinnedEnsemble(
 absl::StatusOr<broker::ClientOptions> BrokerClientOptions(
     const Context& context, const std::vector<std::string>& lists,
     IfNoBroker if_none, Accept accept) {
+  const Destination& to = context.destination();
   broker::ClientOptions options;
   options.client_id = "quorate";
-  options.tls = context.options().Tls();
+  options.tls = to.tls;
   options.stop = CancellationToken();
   options.call_timeout_ms =
       std::min(options.call_timeout_ms, context.timeout_ms());
-  if (!context.options().pin_file.empty()) {
-    ASSIGN_OR_RETURN(client::Pin pin, LoadPin(context.options().pin_file));
-    options.ensemble_id = std::move(pin.ensemble_id);
-  }
+  RETURN_IF_ERROR(to.pin.status());
+  options.ensemble_id = to.pin->ensemble_id;
   if (accept == Accept::kOneEnsemble) {
     if (!std::exchange(context.options().is_broker_pin_prepared, true)) {
       const absl::Status prepared = PreparePin(context, options);
@@ -317,11 +315,8 @@ absl::StatusOr<broker::ClientOptions> BrokerClientOptions(
     }
     options.shared_pin = context.options().broker_pin;
     options.ensemble_id = options.shared_pin->Get().value_or("");
-  } else if (const GlobalOptions& named = context.options();
-             accept == Accept::kEveryEnsemble &&
-             named.DirectorySetting().IsSet() &&
-             (named.MembersSetting().IsSet() ||
-              named.BrokersSetting().IsSet())) {
+  } else if (accept == Accept::kEveryEnsemble && to.directory.IsSet() &&
+             (to.members.IsSet() || to.brokers.IsSet())) {
     const absl::Status prepared = PreparePin(context, options);
     if (!prepared.ok()) context.console().Warn(prepared.message());
   }

@@ -46,8 +46,9 @@ enum class Accept {
   kEveryEnsemble,  // even then; its requests still carry the pin
 };
 
-// Those of Destination::Brokers(), or else those that the ensemble knows, which
-// is then pinned. WrongEnsemble: the members belong to different ensembles.
+// `lists`, or else the destination's brokers, or those that the ensemble knows,
+// which is then pinned. WrongEnsemble: the members belong to different
+// ensembles.
 absl::StatusOr<std::vector<std::string>> BrokerEndpoints(
     const Context& context, const std::vector<std::string>& lists,
     IfNoBroker if_none = IfNoBroker::kFail,

@@ -108,7 +108,7 @@ size_t KnownBrokers(const Context& context, const broker::MetadataView& view) {
       ids.insert(partition.replicas.begin(), partition.replicas.end());
     }
   }
-  const std::string local = context.options().DirectorySetting().value;
+  const std::string local = context.destination().directory.value;
   if (EnsembleIn(local) != view.ensemble_id) return ids.size();
   const ClusterFile cluster = LoadCluster(local).value_or(ClusterFile());
   for (const ClusterBroker& one : cluster.brokers) {
@@ -146,7 +146,7 @@ absl::StatusOr<TopicState> CreateWithDefaultReplicas(
 // A listed address may be that of a broker that has never registered.
 void WarnOfFewReplicas(const Context& context, const std::string& name,
                        const broker::TopicConfig& config) {
-  const auto listed = context.options().Brokers({});
+  const auto& listed = context.destination().broker_addresses;
   const size_t known = listed.ok() ? listed->size() : 0;
   const size_t wanted = std::min(known, kDefaultReplicas);
   const auto replicas = static_cast<size_t>(config.replication_factor);

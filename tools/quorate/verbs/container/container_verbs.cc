@@ -81,13 +81,13 @@ absl::Status RunConfigure(const Console& console) {
 EnsembleContact ContactFromPod(const Context& context, const Release& release) {
   return EnsembleContact({.endpoints = {kubernetes::kLocalMember},
                           .others = {release.pod().AddressOf(0)},
-                          .tls = context.options().Tls()});
+                          .tls = context.destination().tls});
 }
 
 absl::Status RunPrepare(const Context& context, Release& release,
                         kubernetes::Volume::Options options) {
   EnsembleContact contact = ContactFromPod(context, release);
-  options.require_tls = !context.options().Tls().empty();
+  options.require_tls = !context.destination().tls.empty();
   options.ask = [&](const std::vector<std::string>& addresses) {
     return contact.AskAll(addresses);
   };
@@ -166,7 +166,7 @@ void AddContainerVerbs(CommandLine& line, Context& context) {
                                 client::AdminClient::Create(
                                     {.endpoints = {kubernetes::kLocalMember},
                                      .timeout_ms = 2'000,
-                                     .tls = context.options().Tls()}));
+                                     .tls = context.destination().tls}));
                return kubernetes::RunAgent(context.console(), release, *admin,
                                            kProbePort);
              });

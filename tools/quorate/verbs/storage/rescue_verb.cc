@@ -143,7 +143,7 @@ absl::Status CheckQuorumIsLost(const Context& context,
   return CheckMayReplace(
       *findings.configuration,
       AskOverNetwork(context.console(), context.timeout_ms(),
-                     context.options().Tls()),
+                     context.destination().tls),
       {.outcome = "not rescued",
        .instead = findings.copied
                       ? "This is a copy: use the original, or pass --drill to "

@@ -73,6 +73,8 @@ absl::StatusOr<bool> ValueWatch::PrintNext(absl::Duration timeout) {
 // It opens the session in the background, so that a signal need not wait.
 absl::Status ValueWatch::ReplaceSession() {
   if (!opening_.valid()) {
+    context_
+        .ForgetDestination();  // A local cluster may have other members now.
     ASSIGN_OR_RETURN(client::SessionOptions options,
                      context_.NewSessionOptions());
     options.pin = session_->pin();
