@@ -13,6 +13,7 @@
 #include "absl/strings/str_join.h"
 #include "coord/base/status_macros.h"
 #include "coord/runtime/host_port.h"
+#include "coord/runtime/tls/credentials.h"
 #include "tools/cluster/cluster_ensembles.h"
 #include "tools/cluster/cluster_file.h"
 #include "tools/common/atomic_file.h"
@@ -67,6 +68,15 @@ absl::StatusOr<Addresses> BrokersIn(const std::string& directory) {
       directory, " --brokers 3"));
 }
 
+// The user does not see a variable in the command, so its errors name it.
+absl::StatusOr<Addresses> AddressesOf(
+    const Setting& setting,
+    absl::StatusOr<Addresses> (*read)(const std::string&)) {
+  absl::StatusOr<Addresses> found = read(setting.value);
+  if (found.ok() || !setting.is_variable) return found;
+  return WithHint(found.status(), "that value comes from " + setting.name);
+}
+
 // The rule of precedence.
 void ChooseSettings(const DestinationOptions& given, Destination& to) {
   to.members = {"--endpoints", absl::StrJoin(given.endpoints, ",")};
@@ -83,10 +93,10 @@ void ChooseSettings(const DestinationOptions& given, Destination& to) {
 
 void FindMembers(const DestinationOptions& given, Destination& to) {
   if (to.members.IsSet()) {
-    to.member_addresses = ParseList(to.members.value);
+    to.member_addresses = AddressesOf(to.members, ParseList);
   } else if (to.directory.IsSet()) {
     to.cluster_of_members = to.directory.value;
-    to.member_addresses = MembersIn(to.directory.value);
+    to.member_addresses = AddressesOf(to.directory, MembersIn);
   } else if (to.members.is_variable &&
              (given.endpoints_variable || given.directory_variable)) {
     // An empty variable was meant to name something.
@@ -102,9 +112,9 @@ void FindMembers(const DestinationOptions& given, Destination& to) {
 
 absl::StatusOr<Addresses> FindBrokers(const DestinationOptions& given,
                                       const Destination& to) {
-  if (to.brokers.IsSet()) return ParseList(to.brokers.value);
+  if (to.brokers.IsSet()) return AddressesOf(to.brokers, ParseList);
   if (to.directory.IsSet() && to.local_cluster.ok())
-    return BrokersIn(to.directory.value);
+    return AddressesOf(to.directory, BrokersIn);
   if (!to.uses_default || !given.brokers_variable) return Addresses();
   return UsageError(
       "no brokers given: QUORATE_BROKERS is empty; set it, or pass --brokers "
@@ -135,12 +145,14 @@ void FindTlsFiles(const DestinationOptions& given, Destination& to) {
   const std::string list = given.endpoints.empty() && given.directory.empty()
                                ? given.endpoints_variable.value_or("")
                                : "";
-  to.tls = given.tls_variables;
   if (to.local_cluster.ok() &&
       (list.empty() || AreMembersIn(list, *to.local_cluster))) {
     to.tls = LoadCluster(*to.local_cluster, storage::Copies::kTakenForRescue)
                  .value_or(ClusterFile())
                  .tls;
+  } else {
+    to.tls = given.tls_variables;
+    to.has_tls_variables = !to.tls.empty();
   }
   for (const auto file :
        {&TlsFiles::cert, &TlsFiles::key, &TlsFiles::ca, &TlsFiles::roles}) {
@@ -206,6 +218,17 @@ Destination ResolveDestination(const DestinationOptions& options) {
   to.pin_file = options.pin_file;
   if (!to.pin_file.empty()) to.pin = LoadPin(to.pin_file);
   return to;
+}
+
+absl::Status NameTlsVariables(const Destination& destination,
+                              const absl::Status& status) {
+  if (status.ok() || !destination.has_tls_variables ||
+      TlsSource::Open(destination.tls).status() != status) {
+    return status;
+  }
+  return WithHint(status,
+                  "QUORATE_TLS_CERT, QUORATE_TLS_KEY and QUORATE_TLS_CA name "
+                  "the files that no flag names");
 }
 
 }  // namespace quorate::tools

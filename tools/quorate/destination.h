@@ -83,10 +83,15 @@ struct Destination {
   // The flags. What they leave open comes from the local cluster that the
   // command acts on, or without one from the variables.
   TlsFiles tls = {};
+  bool has_tls_variables = false;
 };
 
 // Reads the pin file and the local cluster, and asks no server.
 Destination ResolveDestination(const DestinationOptions& options);
+
+// Adds a hint if `status` is an error of TLS files that variables have named.
+absl::Status NameTlsVariables(const Destination& destination,
+                              const absl::Status& status);
 
 }  // namespace quorate::tools
 

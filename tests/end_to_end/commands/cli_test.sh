@@ -55,6 +55,11 @@ expect 2 "did you mean list?" member lst
 expect 2 "expected one of these commands: get, set" acl
 expect 2 "did you mean --version?" set /a b --versoin 3
 QUORATE_ENDPOINTS='' expect 2 "no endpoints given" get /a
+QUORATE_ENDPOINTS=nowhere expect 2 "HOST:PORT*QUORATE_ENDPOINTS" get /a
+QUORATE_ENDPOINTS=nowhere expect 2 "HOST:PORT*QUORATE_ENDPOINTS" topic list
+QUORATE_BROKERS=nowhere expect 2 "HOST:PORT*QUORATE_BROKERS" topic list
+QUORATE_DIR="${SCRATCH}/none" expect 5 "holds no cluster*QUORATE_DIR" get /a
+QUORATE_TLS_CERT=cert expect 2 "found no --tls-key*QUORATE_TLS_KEY" get /a --endpoints "${NOBODY}"
 expect 2 "HOST:PORT" get /a --endpoints nowhere
 expect 2 "HOST:PORT" get /a --endpoints 127.0.0.1:99999
 expect 2 "HOST:PORT" get /a --endpoints '127.0.0.1:70;127.0.0.1:71'
