@@ -55,6 +55,12 @@ for command in "member can-stop 1" "snapshot take" "member resume --rejoin"; do
 done
 expect 0 "${member[real]}" member list --pin-file "real pin" \
   --endpoints "${member[practice]},${member[real]}"
+# Which spelling of the one member answers first is a matter of chance.
+by_name=localhost:${member[real]##*:}
+for list in "${by_name},${member[real]}"{,,} "${member[real]},${by_name}"{,,}; do
+  expect 0 "\"endpoint\":\"${list%,*}\"" dump --json --pin-file "real pin" \
+    --endpoints "${member[practice]},${list}"
+done
 expect 5 missing/pin create /once --dir real --pin-file missing/pin
 expect 5 missing/pin lock /once --dir real --pin-file missing/pin -- touch ran
 # Not even root can lock this pin.

@@ -27,6 +27,7 @@
 #include "tools/common/table.h"
 #include "tools/common/text.h"
 #include "tools/quorate/context.h"
+#include "tools/quorate/verbs/member/statuses.h"
 #include "tools/quorate/verbs/tree/clients.h"
 #include "tools/quorate/verbs/verbs.h"
 
@@ -120,13 +121,36 @@ struct DumpOptions {
   int64_t limit = 1000;
 };
 
+// The check of a pin puts the quickest member first. This restores the user's
+// first choice among the members of the pinned ensemble that answer.
+absl::StatusOr<std::vector<std::string>> PreferGivenOrder(
+    Context& context, std::vector<std::string> checked) {
+  ASSIGN_OR_RETURN(const auto given, context.Endpoints());
+  if (given == checked) return checked;
+  ASSIGN_OR_RETURN(const std::string pinned, context.PinnedEnsemble());
+  ASSIGN_OR_RETURN(const auto probe, context.NewAdmin(absl::Seconds(1)));
+  for (const std::string& endpoint : given) {
+    // A name for several machines may lead to another ensemble the next time.
+    if (endpoint == checked.front() || !AddressesBehind(endpoint).empty())
+      break;
+    const auto member = probe->Status(endpoint);
+    if (!member.ok() || member->ensemble_id() != pinned) continue;
+    std::erase(checked, endpoint);
+    checked.insert(checked.begin(), endpoint);
+    break;
+  }
+  return checked;
+}
+
 absl::Status RunDump(Context& context, const DumpOptions& options) {
   if (!options.endpoint.empty()) {
     RETURN_IF_ERROR(CheckEndpoint(options.endpoint));
   }
   ASSIGN_OR_RETURN(client::AdminClient * admin, context.Admin());
-  std::vector<std::string> endpoints = admin->endpoints();
-  if (!options.endpoint.empty()) endpoints = {options.endpoint};
+  std::vector<std::string> endpoints = {options.endpoint};
+  if (options.endpoint.empty()) {
+    ASSIGN_OR_RETURN(endpoints, PreferGivenOrder(context, admin->endpoints()));
+  }
   coord::v1::DumpRequest request;
   request.set_limit(static_cast<uint32_t>(options.limit));
   absl::Status first_failure;
