@@ -93,6 +93,17 @@ expect 1 DeadLettered "${produce[@]}" --endpoints "${member[practice]}" \
 expect 0 WrongEnsemble dlq list --spool vetoed
 equal 3 "$(lines_in real)" "the lines that the real brokers have stored"
 
+echo "a command says if silent members have delayed it"
+list=(topic list --brokers "${broker[real]}")
+[[ "$(quorate "${list[@]}" --endpoints "${silent}" 2>&1)" != *warning* ]] ||
+  fail "members that refuse connections are only an outage"
+frozen=$(QUORATE_DIR=practice pid_of 1)
+pause "${frozen}"
+expect 0 "waited a second*omit --endpoints*orders" "${list[@]}" --endpoints "${member[practice]}"
+QUORATE_BROKERS=${broker[real]} QUORATE_ENDPOINTS=${member[practice]} \
+  expect 0 "waited a second*unset QUORATE_ENDPOINTS*orders" topic list
+kill -CONT "${frozen}"
+
 echo "the advice to replay repeats the pin"
 export QUORATE_BROKERS=${broker[practice]}
 quorate produce orders --file line --pin-file "real pin" --dlq "my spool" \

@@ -14,6 +14,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "broker/client/admin.h"
 #include "broker/client/client_options.h"
@@ -159,6 +160,29 @@ absl::Status AsWrongEnsemble(const absl::Status& refusal) {
       "");
 }
 
+void WarnOfUnconfirmedBrokers(const Console& console, const Destination& to,
+                              const ServerAnswers& members,
+                              absl::Duration waited) {
+  const bool has_timed_out =
+      members.has_silent &&
+      waited > 0.9 * absl::Milliseconds(client::kCensusWaitMs);
+  // Members that are down are only an outage, which a list of brokers outlasts.
+  if (members.ensemble_at.empty() && !has_timed_out && to.brokers.IsSet())
+    return;
+  std::string warning = absl::StrCat(
+      "this command uses the brokers of ",
+      (to.brokers.IsSet() ? to.brokers : to.directory).name,
+      ", but no member in ", to.members.name, " has confirmed their ensemble");
+  // In an outage, the setting must stay.
+  if (has_timed_out) {
+    absl::StrAppend(&warning,
+                    ". It has waited a second for them; if this machine is not "
+                    "meant to reach the members, ",
+                    to.members.Removal());
+  }
+  console.Warn(warning);
+}
+
 // Returns the function that accepts or refuses the ensemble of the brokers.
 // Members that are named beside them are first asked now, because silent ones
 // must not use up the timeout of a request.
@@ -167,6 +191,7 @@ absl::StatusOr<broker::SharedPin::Store> NewPinStore(const Context& context) {
   client::AdminOptions members = {
       .endpoints = {}, .timeout_ms = client::kCensusWaitMs, .tls = to.tls};
   ServerAnswers answers;
+  const absl::Time start = absl::Now();
   if (to.broker_addresses.ok() && !to.broker_addresses->empty() &&
       to.members.IsSet() && !to.members.is_local) {
     ASSIGN_OR_RETURN(members.endpoints, to.member_addresses);
@@ -174,7 +199,8 @@ absl::StatusOr<broker::SharedPin::Store> NewPinStore(const Context& context) {
       return !member.ensemble_id().empty();
     });
   }
-  return [&console = context.console(), to, members, answers](
+  const absl::Duration waited = absl::Now() - start;
+  return [&console = context.console(), to, members, answers, waited](
              const std::string& id) mutable -> absl::StatusOr<std::string> {
     const auto is_confirmed = [&] {
       return answers.Ensembles(/*needs_all=*/false).contains(id);
@@ -187,15 +213,8 @@ absl::StatusOr<broker::SharedPin::Store> NewPinStore(const Context& context) {
                                          {.members = answers, .brokers = {id}});
       if (!found.ok()) return AsWrongEnsemble(found.status());
     }
-    // Beside a list of brokers, members that are all silent are only an outage.
-    if (!members.endpoints.empty() && !is_confirmed() &&
-        (!answers.ensemble_at.empty() || !to.brokers.IsSet())) {
-      console.Warn(
-          absl::StrCat("this command uses the brokers of ",
-                       (to.brokers.IsSet() ? to.brokers : to.directory).name,
-                       ", but no member in ", to.members.name,
-                       " has confirmed their ensemble"));
-    }
+    if (!members.endpoints.empty() && !is_confirmed())
+      WarnOfUnconfirmedBrokers(console, to, answers, waited);
     // It is written at once, because a consumer may run until it is killed.
     return to.pin_file.empty() ? id : SaveFirstPin(console, to.pin_file, id);
   };
