@@ -35,6 +35,19 @@ expect 0 "" --auth digest:ann:secret get /ann
 quorate delete /ann
 expect 2 "No such file" --auth-file none ls /
 
+# As a container's first process, a command obeys SIGTERM before it has connected.
+frozen=$(pid_of 1)
+pause "${frozen}"
+unshare --map-root-user --pid --fork --kill-child "${QUORATE}" lock /first \
+  --timeout 20s -- true > first 2>&1 &
+container=$!
+started_pids+=("${container}")
+await_text first "connecting to"
+kill -TERM "$(tr -d ' ' < "/proc/${container}/task/${container}/children")"
+await_exit "${container}"
+equal 143 "${exit_code}" "exit code of a container's first process"
+kill -CONT "${frozen}"
+
 # A command waits for a member that is starting.
 "${QUORATE}" create /early --endpoints "http://${address}," --timeout 1m \
   > early 2>&1 &
