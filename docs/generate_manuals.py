@@ -9,7 +9,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
-from generate_reference import Entry, Help, parse_help, run, section_kind
+from generate_reference import (Entry, Help, full_help, parse_help, run,
+                                section_kind)
 
 PROGRAMS = {
     "quorate": "command line tool of the Quorate coordination service",
@@ -49,7 +50,7 @@ class Command:
 
 def walk(program: Path, names: list[str]) -> Iterator[Command]:
     """Yields a command and all commands below it."""
-    text = run(program, *names[0].split()[1:], "--help")
+    text = full_help(program, names[0].split()[1:])
     command = Command(names, text, parse_help(text))
     yield command
     for child in command.help.entries(*COMMANDS):

@@ -42,6 +42,13 @@ def run(*command: str | Path) -> str:
                           stdout=subprocess.PIPE).stdout
 
 
+def full_help(program: Path, words: list[str]) -> str:
+    """Returns a command's whole help; that of `quorate --help` is short."""
+    if program.name == "quorate" and not words:
+        return run(program, "help", "all")
+    return run(program, *words, "--help")
+
+
 def parse_entries(body: str, column: int) -> list[Entry]:
     """Splits a two-column list whose descriptions start at `column`."""
     entries = []
@@ -87,7 +94,7 @@ def bullets(entries: list[Entry]) -> str:
 def describe_command(quorate: Path, words: list[str],
                      first_use: dict[Entry, str]) -> list[str]:
     """Describes a command and its subcommands, each shared option once."""
-    parsed = parse_help(run(quorate, *words, "--help"))
+    parsed = parse_help(full_help(quorate, words))
     name = " ".join(words)
     blocks = ["## Global options"]
     if words:

@@ -33,11 +33,30 @@ for verb in "" create get set delete stat sync ls multi watch acl "acl get" \
   expect 2 "unknown option --nonsense" ${verb} --nonsense
 done
 
-overview="Examples:*Ensemble commands:?  cluster *  member *  drill *Znode commands:*"
-overview+="  delete, del, rm *Broker commands:*  process *  version *Options:"
-[[ "$(quorate --help)" != *"  container "* ]] || fail "the help shows container"
-expect 0 "${overview}" --help
-expect 0 "${overview}" help
+all="Examples:*Ensemble commands:?  cluster *  member *  drill *Znode commands:*"
+all+="  delete, del, rm *Broker commands:*  process *  version *Options:*--auth *"
+all+="--tls-ca *Exit codes:*1  the command failed"
+expect 0 "${all}" help all
+[[ "$(quorate help all)" != *"  container "* ]] || fail "the help shows container"
+
+overview=$(quorate --help)
+equal "${overview}" "$(quorate help)" "the output of help"
+(($(wc --lines <<< "${overview}") <= 45 && $(wc --max-line-length <<< "${overview}") <= 100)) ||
+  fail "the help does not fit in 45 lines of 100 columns: ${overview}"
+listed=$(sed -n '/^Main commands:/,/^Options:/p' <<< "${overview}" |
+  sed -E 's/^  ([a-z]+).*/\1/; s/^  [A-Z].*  //')
+for name in $(quorate help all | sed -En '/ commands:$/,/^$/s/^  ([a-z]+).*/\1/p'); do
+  grep --quiet --word-regexp "${name}" <<< "${listed}" || fail "the help lacks ${name}"
+done
+mapfile -t examples < <(sed -n '/^Examples:/,/^$/s/^  quorate \(.*\) --dir demo .*/\1/p' <<< "${overview}")
+equal 3 "${#examples[@]}" "the number of examples"
+# shellcheck disable=SC2086
+{
+  expect 0 "serving at" ${examples[0]} --dir "${SCRATCH}/demo"
+  expect 0 "learners {4 5 6 7}" ${examples[1]} --dir "${SCRATCH}/demo"
+  expect 4 "Refused: rule 14" ${examples[2]} --dir "${SCRATCH}/demo"
+}
+expect 0 "" cluster down --dir "${SCRATCH}/demo"
 expect 2 'unknown command "promotte"' help promotte
 expect 2 'unknown command "promotte"; did you mean promote' help member promotte
 expect 0 "Usage: quorate cluster up" help cluster start

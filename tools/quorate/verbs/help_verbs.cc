@@ -22,8 +22,9 @@ void AddHelpVerbs(CommandLine& line, Context& context) {
   line.AddVerb("help",
                "list the commands, or explain a command or a membership rule")
       .OptionalPositional("COMMAND", command.get(),
-                          "the command to explain; or rules, or rule N")
+                          "the command to explain; or all, rules, or rule N")
       .Example("quorate help member add")
+      .Example("quorate help all")
       .Example("quorate help rules")
       .Example("quorate help rule 14")
       .Does([command, &line, &context] {
@@ -32,13 +33,17 @@ void AddHelpVerbs(CommandLine& line, Context& context) {
           return PrintRuleHelp(context.console(),
                                {words.begin() + 1, words.end()});
         }
+        const bool wants_all = words == std::vector<std::string>{"all"};
+        if (wants_all) words.clear();
         // With --help, the parser would skip an unknown word. This runs
         // nothing.
         const absl::Status known = line.Parse(words).status();
         if (!UnknownWordIn(known).empty()) return WithUsageHint(known);
         words.emplace_back("--help");
         RETURN_IF_ERROR(line.Parse(words).status());
-        context.console().out << GroupCommands(line.help());
+        context.console().out
+            << (wants_all || context.in_shell() ? FullHelp(line.help())
+                                                : ShortHelp(line.help()));
         return absl::OkStatus();
       });
   line.AddVerb("version", "print the version of this program")

@@ -1,4 +1,4 @@
-// Arranges the commands in `quorate --help` by subject.
+// Arranges `quorate --help` and `quorate help all`.
 
 #ifndef QUORATE_TOOLS_QUORATE_VERBS_OVERVIEW_H_
 #define QUORATE_TOOLS_QUORATE_VERBS_OVERVIEW_H_
@@ -7,10 +7,15 @@
 
 namespace quorate::tools {
 
-// Takes a help text as CommandLine::help() returns it. In the program's own
-// help, the commands are put into groups before the options, each with the
-// first clause of its summary. The help of a command is returned unchanged.
-std::string GroupCommands(const std::string& help);
+// Both take a help text as CommandLine::help() returns it, and change only the
+// program's own. That of a command is returned unchanged.
+
+// Describes the main commands and options, and names the other commands. It
+// fits on one screen.
+std::string ShortHelp(const std::string& help);
+
+// Describes all commands, by group, and all options and exit codes.
+std::string FullHelp(const std::string& help);
 
 }  // namespace quorate::tools
 

@@ -88,7 +88,13 @@ std::string HintForWord(const std::string& word) {
 }  // namespace
 
 absl::Status WithUsageHint(const absl::Status& status) {
-  const std::string hint = HintForWord(UnknownWordIn(status));
+  const std::string word = UnknownWordIn(status);
+  // The parser would suggest dump.
+  if (word == "demo") {
+    return UsageError(
+        "unknown command \"demo\"; did you mean quorate drill outage?");
+  }
+  const std::string hint = HintForWord(word);
   return hint.empty() ? status : WithHint(status, hint);
 }
 

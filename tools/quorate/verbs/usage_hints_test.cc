@@ -140,6 +140,12 @@ TEST_P(UsageHints, SayThatVotersCannotBeDemoted) {
   }
 }
 
+TEST_P(UsageHints, LeadFromDemoToTheDrill) {
+  EXPECT_THAT(SuggestionsFor("demo"),
+              testing::ElementsAre("quorate drill outage"));
+  EXPECT_EQ(ExitCodeOf(ErrorOf("demo")), ExitCode::kUsage);
+}
+
 TEST_P(UsageHints, NameTheCounterpartsOfOtherTools) {
   EXPECT_THAT(HintFor(ErrorOf("endpoint status")), HasSubstr("quorate status"));
   EXPECT_EQ(HintFor(ErrorOf("txn -i")), "for etcdctl's txn, use quorate multi");
