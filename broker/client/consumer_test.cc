@@ -631,5 +631,15 @@ TEST_F(OnePartitionTest, APollCanBeWoken) {
   thread.join();
 }
 
+TEST_F(OnePartitionTest, AnAnswerWithoutRecordsCanEndAPoll) {
+  ConsumerOptions options = Options(cluster_);
+  options.wakes_on_answers = true;
+  auto consumer = Consumer::Create(options);
+  ASSERT_TRUE((*consumer)->Assign({{{"t", 0}, std::nullopt}}).ok());
+  while ((*consumer)->HighWatermarks().empty())
+    ASSERT_TRUE((*consumer)->Poll(600'000)->empty());
+  EXPECT_EQ((*consumer)->Positions().at({"t", 0}), 0);
+}
+
 }  // namespace
 }  // namespace quorate::broker
