@@ -53,10 +53,15 @@ sh_binary(
     data = INSTALLED,
 )
 
+DEBIAN = glob(["debian/*"]) + [
+    "packages_of",
+    "//third_party:static_link_options",
+]
+
 sh_binary(
     name = "make_debs",
     srcs = ["make_debs.sh"],
-    data = glob(["debian/*"]) + [":lay_out"],
+    data = DEBIAN + [":lay_out"],
 )
 
 # The packages that the tests share. As a tool of this rule, make_debs would have
@@ -64,7 +69,7 @@ sh_binary(
 genrule(
     name = "test_debs",
     testonly = True,
-    srcs = INSTALLED + glob(["debian/*"]) + [
+    srcs = INSTALLED + DEBIAN + [
         "lay_out.sh",
         "make_debs.sh",
     ],

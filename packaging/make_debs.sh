@@ -41,5 +41,15 @@ dev_packages=$(sed 's/^-l\(.*\)/-print-file-name=lib\1.so/' \
   cut --delimiter=: --fields=1 | sort --unique | paste --serial --delimiters=,)
 echo "dev:Depends=${dev_packages}" > "${debian}/libquorate-dev.substvars"
 
+# The sources of the libraries that are linked into quorate.
+mapfile -t archives < <(grep '^/' third_party/static_link_options)
+if ((${#archives[@]} > 0)); then
+  # shellcheck disable=SC2016
+  sources=$(packaging/packages_of "${archives[@]}" |
+    xargs dpkg-query --show --showformat='${source:Package} (= ${source:Version})\n' |
+    sort --unique | paste --serial --delimiters=,)
+  echo "static:Built-Using=${sources//,/, }" > "${debian}/quorate.substvars"
+fi
+
 (cd -- "${scratch}/quorate" && DEB_RULES_REQUIRES_ROOT=no debian/rules binary)
 install -D --mode=644 --target-directory="${folder}" -- "${scratch}"/*.deb

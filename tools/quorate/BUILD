@@ -34,13 +34,21 @@ library(
     ],
 )
 
+# Loading gRPC's shared libraries would take longer than most commands do.
 program(
     name = "quorate",
     srcs = ["main.cc"],
     grpc = True,
     level = 1,
-    additional_linker_inputs = ["@gperftools//:tcmalloc_is_installed"],
-    linkopts = ["-l:libtcmalloc_minimal.so.4"],
+    additional_linker_inputs = [
+        "//third_party:archives",
+        "//third_party:static_link_options",
+        "@gperftools//:tcmalloc_is_installed",
+    ],
+    linkopts = [
+        "-l:libtcmalloc_minimal.so.4",
+        "-Wl,@$(location //third_party:static_link_options)",
+    ],
     deps = [
         ":context",
         "//coord/base",
