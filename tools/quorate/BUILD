@@ -31,6 +31,7 @@ library(
         "//tools/cluster",
         "//tools/cluster:process",
         "//tools/common",
+        "@com_github_grpc_grpc//:grpc++",
     ],
 )
 

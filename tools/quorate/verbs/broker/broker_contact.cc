@@ -314,6 +314,7 @@ absl::StatusOr<std::vector<std::string>> BrokersOfPinnedEnsemble(
 absl::StatusOr<broker::ClientOptions> BrokerClientOptions(
     const Context& context, const std::vector<std::string>& lists,
     IfNoBroker if_none, Accept accept) {
+  KeepGrpcRunning();
   const Destination& to = context.destination();
   broker::ClientOptions options;
   options.client_id = "quorate";
