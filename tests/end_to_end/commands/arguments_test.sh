@@ -53,10 +53,16 @@ kill -CONT "${frozen}"
   > early 2>&1 &
 early=$!
 started_pids+=("${early}")
+"${QUORATE}" status --endpoints "${address}" --timeout 1m > early-status 2>&1 &
+early_status=$!
+started_pids+=("${early_status}")
 await_text early "waiting for a member to listen"
+await_text early-status "waiting for a member to listen"
 start_coordd late --id 1 --listen "${address}" --founders "1=${address}"
 await_exit "${early}"
 equal 0 "${exit_code}" "exit code of a command that came early"
+await_exit "${early_status}"
+equal 0 "${exit_code}" "exit code of a status that came early"
 
 # --- Habits ---------------------------------------------------------------------
 expect 0 "Usage: quorate member add" help member add

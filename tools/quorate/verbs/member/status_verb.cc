@@ -261,24 +261,24 @@ void AddOtherAddresses(client::AdminClient& admin,
 absl::Status Run(Context& context) {
   std::unique_ptr<client::AdminClient> admin;
   std::vector<StatusAnswer> answers;
-  context.AwaitStart(absl::Now() + context.timeout());
-  {
+  const absl::Time deadline = absl::Now() + context.timeout();
+  for (const absl::Duration patience : {kPatience, context.timeout()}) {
+    // Probing before the first round would cost every call a connection.
+    if (!answers.empty()) context.AwaitStart(deadline);
     const Progress progress(context.console(), "waiting for the members");
     ASSIGN_OR_RETURN(const auto endpoints, context.EndpointsWithoutRemoved());
-    for (const absl::Duration patience : {kPatience, context.timeout()}) {
-      ASSIGN_OR_RETURN(auto options, context.NewAdminOptions(patience));
-      options.endpoints = endpoints;
+    ASSIGN_OR_RETURN(auto options, context.NewAdminOptions(patience));
+    options.endpoints = endpoints;
+    ASSIGN_OR_RETURN(admin, client::AdminClient::Create(options));
+    answers = AskEveryEndpoint(*admin);
+    AddOtherAddresses(*admin, options.endpoints, answers);
+    if (options.endpoints != endpoints) {
       ASSIGN_OR_RETURN(admin, client::AdminClient::Create(options));
-      answers = AskEveryEndpoint(*admin);
-      AddOtherAddresses(*admin, options.endpoints, answers);
-      if (options.endpoints != endpoints) {
-        ASSIGN_OR_RETURN(admin, client::AdminClient::Create(options));
-      }
-      RETURN_IF_ERROR(CheckNotCancelled());
-      if (AnyAnswers(answers)) break;
-      for (const StatusAnswer& answer : answers) {
-        if (absl::IsUnauthenticated(answer.status())) return answer.status();
-      }
+    }
+    RETURN_IF_ERROR(CheckNotCancelled());
+    if (AnyAnswers(answers)) break;
+    for (const StatusAnswer& answer : answers) {
+      if (absl::IsUnauthenticated(answer.status())) return answer.status();
     }
   }
   AdviseOnlyJoining(answers);
