@@ -34,7 +34,7 @@ for verb in "" create get set delete stat sync ls multi watch acl "acl get" \
 done
 
 all="Examples:*Ensemble commands:?  cluster *  member *  drill *Znode commands:*"
-all+="  delete, del, rm *Broker commands:*  process *  version *Options:*--auth *"
+all+="  delete, del, rm  delete *Broker commands:*  process *  version *Options:*--auth *"
 all+="--tls-ca *Exit codes:*1  the command failed"
 expect 0 "${all}" help all
 [[ "$(quorate help all)" != *"  container "* ]] || fail "the help shows container"

@@ -88,7 +88,7 @@ size_t GroupOfCommand(absl::string_view name) {
 }
 
 absl::string_view FirstClause(absl::string_view text) {
-  constexpr size_t kMaxColumns = 82;  // of 100, beside the names
+  constexpr size_t kMaxColumns = 81;  // of 100, beside the names
   const absl::string_view clause = text.substr(
       0, std::min({text.find("; "), text.find(". "), text.find(": ")}));
   if (clause.size() <= kMaxColumns) return clause;
@@ -124,7 +124,7 @@ std::optional<ProgramHelp> ParseProgramHelp(const std::string& help) {
     parsed.groups[group].emplace(
         PlaceAmong(kCommandGroups[group].names, name),
         ListedCommand{std::string(name),
-                      absl::StrFormat("  %-15s %s\n", names, summary)});
+                      absl::StrFormat("  %-15s  %s\n", names, summary)});
   }
   return parsed;
 }
