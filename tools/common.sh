@@ -158,9 +158,11 @@ source_commit() {
   [[ ! -e .git ]] || git describe --always --dirty --abbrev=12 --exclude='*'
 }
 
-# Warns of the wait if no earlier build has left anything in the cache.
+# Whether no earlier build has left anything in the cache.
+is_first_build() { [[ -z "$(ls -A -- "${BAZEL_CACHE}" 2> /dev/null)" ]]; }
+
 announce_first_build() {
-  [[ -z "$(ls -A -- "${BAZEL_CACHE}" 2> /dev/null)" ]] || return 0
+  is_first_build || return 0
   echo "The build cache is empty, so this run compiles the programs from" \
     "source, with optimisation. That takes 7 to 15 minutes on two cores." \
     "Later runs compile only what has changed." >&2

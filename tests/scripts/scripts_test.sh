@@ -290,9 +290,11 @@ for script in build demo; do
   QUORATE_CONTAINER=no expect 7 "${script}"
   has output "The build cache is empty"
 done
+has output "While you wait, read docs/concepts.md"
 mkdir -p .cache/quorate-bazel/cas
 QUORATE_CONTAINER=no expect 7 demo
 lacks output "The build cache is empty"
+lacks output "While you wait"
 
 echo "in a container, the fault tests keep their logs in the checkout"
 echo 'build_programs() { :; }' >> "${root}/tools/common.sh"

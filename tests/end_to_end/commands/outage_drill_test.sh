@@ -62,7 +62,8 @@ done
   fail "the first refusal is not a rule's"
 grep --quiet 'waits from ten seconds to one' "${SCRATCH}/report/outage.html" ||
   fail "the report does not say that the waits are shortened"
-story='*shortens*Act 1*a partition leader, restarts*Act 2*it skipped [1-9]*'
+story='*three acts*shortens*Act 1*a partition leader, restarts*Act 2*'
+story+='to show a duplicate*act 1 left [1-9]*this act added [1-9]*it skipped [1-9]*'
 story+='Act 3*rule 2 (*rule 14 (*a partition leader, restarts*'
 story+='2 of the old {1 2 3} and 3 of the new {1 2 3 ?}*Conclusion*'
 story+='Lesson 4*to 7 voters*docs/tour.md'

@@ -106,7 +106,7 @@ absl::StatusOr<int> Outage(const Production& production, Scene& scene,
   }
   RETURN_IF_ERROR(scene.FinishWrites());
   RETURN_IF_ERROR(CountDeadLetters(scene, act));
-  scene.Mark(absl::StrCat("all lines are sent; ", act.queue.taken,
+  scene.Mark(absl::StrCat("all lines of this act are sent; ", act.queue.taken,
                           " are in the dead letter queue"));
   RETURN_IF_ERROR(scene.runner().Account());
   return misled;
@@ -136,7 +136,9 @@ absl::Status Recovery(Scene& scene, int misled, const ActFacts& outage,
   const int64_t duplicates = scene.mailroom().Duplicates();
   ASSIGN_OR_RETURN(act.queue, scene.mailroom().Replay());
   scene.Mark(absl::StrCat(act.queue.replayed, " of ", act.queue.taken,
-                          " dead letters are replayed"));
+                          " dead letters are replayed: act 1 left ",
+                          outage.queue.taken, ", and this act added ",
+                          act.queue.taken - outage.queue.taken));
   RETURN_IF_ERROR(scene.AwaitProcessed(outage));
   RETURN_IF_ERROR(scene.AwaitProcessed(act));
   RETURN_IF_ERROR(scene.AwaitDuplicate(duplicates));
@@ -204,10 +206,11 @@ absl::Status WithRules(const Production& production, Scene& scene, int restarts,
         scene.RestartBroker(id, scene.Endpoints(1, kAllMembers)).status());
     RETURN_IF_ERROR(scene.AwaitWhole(/*with_topic=*/true));
   }
-  scene.Mark(absl::StrCat(
-      "after ", CountOf(restarts, "restart"), ", as in act 1, broker ", id,
-      " is still in the original ensemble and follows controller ",
-      scene.Controller()));
+  scene.Mark(absl::StrCat("after ", CountOf(restarts, "restart"), ", broker ",
+                          id,
+                          " is still in the original ensemble, unlike in act "
+                          "1, and follows controller ",
+                          scene.Controller()));
   RETURN_IF_ERROR(scene.runner().Grow());
   scene.UpdateLanes();
   for (const JointConfiguration& joint : scene.record().joints) {

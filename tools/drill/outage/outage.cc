@@ -141,11 +141,13 @@ absl::Status RunOutageDrill(const Console& console, const std::string& program,
                     .when = FormatTime(absl::ToUnixMillis(absl::Now()))};
   timeline.Introduce(
       "GitHub's outage of October 2020, reconstructed on real processes",
-      absl::StrCat("Three members elect a leader, and three brokers elect a "
-                   "controller through them. Producers send the ",
-                   input->lines.size(), " lines of ", input->path,
-                   ", and a consumer must process each exactly once. ",
-                   kShortenedWaits));
+      absl::StrCat(
+          "Three members elect a leader, and three brokers elect a "
+          "controller through them. In each of three acts, producers send the ",
+          input->lines.size(), " lines of ", input->path,
+          ", one message for each line. They start over if the act outlasts "
+          "them. A consumer must process each message exactly once. ",
+          kShortenedWaits));
   if (options.verbose && !console.json) {
     console.out << "input: " << input->path << ", " << input->lines.size()
                 << " lines; seed " << facts.seed << "; directories in "

@@ -184,8 +184,8 @@ absl::Status Scene::WithholdAcknowledgement() {
   // This broker leads at most one of the two partitions.
   const int id = other_brokers_.front();
   RETURN_IF_ERROR(brokers_->Signal(id, SIGSTOP));
-  Mark(absl::StrCat("broker ", id,
-                    " stalls, so writes are stored but not acknowledged"));
+  Mark(absl::StrCat("to show a duplicate, the drill freezes broker ", id,
+                    ", so writes are stored but not acknowledged"));
   absl::Status status = SendImpatiently();
   status.Update(brokers_->Signal(id, SIGCONT));
   RETURN_IF_ERROR(status);
