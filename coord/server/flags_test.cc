@@ -306,6 +306,10 @@ TEST(FlagsTest, AContainerFoundsUnaskedOnlyIfItListsNoOtherServer) {
         .replica.core.await_order;
   };
   EXPECT_TRUE(awaits("founders = \"1=a:1\""));
+  for (const char* value : {"", "0", "false"}) {
+    setenv("QUORATE_FOUND_IF_ALONE", value, /*replace=*/1);
+    EXPECT_TRUE(awaits("founders = \"1=a:1\"")) << value;
+  }
   setenv("QUORATE_FOUND_IF_ALONE", "1", /*replace=*/1);
   EXPECT_FALSE(awaits("founders = \"1=a:1\""));
   EXPECT_FALSE(awaits("# join = b:1\nfounders = \"1=a:1\" # not 2=b:1"));
