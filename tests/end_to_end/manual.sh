@@ -64,23 +64,30 @@ blocks() {
     /[Tt]o practise/ { announced = 1 }' "$2"
 }
 
-# A busy machine may elect another leader at any time.
+# A busy machine may elect another leader at any time, and a member without a
+# quorum changes its role as it campaigns.
 normalise() {
-  sed --regexp-extended 's/[0-9]+/0/g; s/ +/ /g; s/still leads/leads now/'
+  sed --regexp-extended 's/[0-9]+/0/g; s/ +/ /g; s/still leads/leads now/
+    s/[a-z]+, not serving/not serving/'
+}
+
+# find_shown LINE OUTPUT: prints the first line of the output that matches the
+# page's line, or fails.
+find_shown() {
+  local expected actual original
+  expected=$(normalise <<< "$1")
+  while IFS= read -r actual && IFS= read -r -u 3 original; do
+    if [[ "${actual}" == "${expected}" ||
+      ("${expected}" == *... && "${actual}" == "${expected%...}"*) ]]; then
+      printf '%s\n' "${original}"
+      return 0
+    fi
+  done < <(normalise <<< "$2") 3<<< "$2"
+  return 1
 }
 
 # shows LINE OUTPUT: whether the page's line occurs in the output.
-shows() {
-  local expected actual
-  expected=$(normalise <<< "$1")
-  while IFS= read -r actual; do
-    if [[ "${actual}" == "${expected}" ||
-      ("${expected}" == *... && "${actual}" == "${expected%...}"*) ]]; then
-      return 0
-    fi
-  done < <(normalise <<< "$2")
-  return 1
-}
+shows() { find_shown "$@" > /dev/null; }
 
 # The decoy accepts in order, so its answer covers all earlier connections.
 # That question counts too, so ask only once.

@@ -6,8 +6,7 @@
 
 set -euo pipefail
 
-# As the tour says, a single round can miss the race that shows the planted bug. A
-# round on a starved machine gives no verdict. Any other difference fails at once.
+# A round on a starved machine gives no verdict. Any other difference fails at once.
 MAX_RUNS=10
 
 tour=$(realpath -- "$1")
@@ -25,10 +24,7 @@ check() {
     echo "\$ $1"
     status=0
     "${bin}/faults" "${words[@]:1}" > "${summary}" 2>&1 < /dev/null || status=$?
-    if ((status != 7)); then
-      [[ "$1" == *' --rounds 1 '* ]] || break
-      grep --quiet 'was NOT FOUND' "${summary}" || break
-    fi
+    ((status == 7)) || break
     cat -- "${summary}"
   done
   ((status == 0)) || fail "exit code ${status}"
@@ -52,7 +48,10 @@ for block in re.findall(r"^\$ (tools/faults .*?)\n```", sys.stdin.read(), re.M |
 grep --quiet -E 'old \{1 2 3\}, new \{[123]\}' out/split.html ||
   fail "out/split.html does not name the voters of the joint configuration"
 grep --quiet 'was FOUND' out/lost.html || fail "out/lost.html does not show the bug"
-! grep --quiet 'no violation' out/lost.html || fail "out/lost.html excuses a leader"
+# Earlier rounds may have missed the bug.
+violated_round=$(sed -n '/^<details.*: violated;/,$p' out/lost.html)
+[[ -n "${violated_round}" ]] || fail "out/lost.html has no violated round"
+[[ "${violated_round}" != *'no violation'* ]] || fail "out/lost.html excuses a leader"
 for page in out/{fenced,unfenced}.html; do
   grep --quiet -E 'broker [123], epoch [2-9]' "${page}" ||
     fail "${page} does not show the new controller"

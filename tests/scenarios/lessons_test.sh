@@ -44,6 +44,10 @@ END
 echo "a lesson does no harm without a different rule"
 plays 0 "without rule 13: no harm" --without 13 "${lessons}/rule_14.txt"
 
+echo "a step that needs the rule is not called a failure"
+plays 0 "not so: the last request was not refused" --without 14 "${lessons}/rule_14.txt"
+! grep --quiet failed: "${output}" || fail "the lesson reports a failure"
+
 echo "a lesson that shows no harm fails"
 mkdir -p "${TEST_TMPDIR}/${lessons}"
 cp "${lessons}/rule_17.txt" "${TEST_TMPDIR}/${lessons}/rule_13.txt"

@@ -11,7 +11,6 @@ TOUR = [
 
 script_tests({
     "example_worker": ["//coord/client:example"],
-    "tour_address": BROKERD + ["//docs:tour.md"],
 })
 
 script_test(

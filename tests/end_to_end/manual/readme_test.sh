@@ -6,7 +6,8 @@
 #
 # Numbers and spacing may differ, and "..." ends the comparison of a line. A
 # command must succeed, unless the README shows its error. The page must also
-# pass the checks of manual.sh.
+# pass the checks of manual.sh. Like a reader, the test replaces each address in
+# a command by the one that it saw where the page showed that address.
 
 set -euo pipefail
 # shellcheck source=tests/end_to_end/manual.sh
@@ -48,9 +49,33 @@ fail() {
   exit 1
 }
 
+ADDRESS='127[.]0[.]0[.]1:[0-9]+'
+# The real address for each one that the page has shown.
+declare -A real_addresses=()
+
+# note_address SHOWN_LINE REAL_LINE
+note_address() {
+  [[ "$1" =~ ${ADDRESS} ]] || return 0
+  local shown=${BASH_REMATCH[0]}
+  [[ "$2" =~ ${ADDRESS} ]] || fail "found no address in: $2"
+  real_addresses[${shown}]=${BASH_REMATCH[0]}
+}
+
+with_real_addresses() {
+  local rest=$1 shown
+  while [[ "${rest}" =~ ${ADDRESS} ]]; do
+    shown=${BASH_REMATCH[0]}
+    printf %s "${rest%%"${shown}"*}" \
+      "${real_addresses[${shown}]:?the page has not shown this address}"
+    rest=${rest#*"${shown}"}
+  done
+  printf '%s\n' "${rest}"
+}
+
 # check COMMAND [LINE...]: runs one command of the README in this shell.
 check() {
-  local command=$1 status=0 expected_status=0 line
+  local command status=0 expected_status=0 line found
+  command=$(with_real_addresses "$1")
   shift
   echo "\$ ${command}"
   eval "${command}" > "${output}" 2>&1 < /dev/null || status=$?
@@ -64,7 +89,9 @@ check() {
   ((status == expected_status)) ||
     fail "exit code ${status}, expected ${expected_status}"
   for line in "$@"; do
-    shows "${line}" "$(< "${output}")" || fail "the README shows instead: ${line}"
+    found=$(find_shown "${line}" "$(< "${output}")") ||
+      fail "the README shows instead: ${line}"
+    note_address "${line}" "${found}"
   done
 }
 

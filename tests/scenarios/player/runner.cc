@@ -208,7 +208,7 @@ Recording ReplayWithout(const RuleSet& rules,
       const absl::string_view why = command.text == kLastCommand
                                         ? "the members do not converge"
                                         : status.message();
-      output.push_back(absl::StrCat("failed: ", why.substr(0, why.find(';'))));
+      output.emplace_back(why.substr(0, why.find(';')));
     } catch (const RunAborted& aborted) {
       output = {"the run ends here: " + aborted.why};
       run.interruption = aborted.why;
