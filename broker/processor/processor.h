@@ -6,8 +6,8 @@
 // a replay of dead letters, finds its mark, and has no second effect. A message
 // id counts within the topic that the message was sent to.
 //
-// The position in the database is the truth; offsets that are committed at the
-// broker are only a hint for people. All members of a group use one database.
+// The position in the database decides where to go on. The group's committed
+// offsets follow it, and show the lag. All members of a group use one database.
 // RunProcessor() keeps the positions of different clusters apart, although
 // their topics may have the same id.
 //
@@ -79,8 +79,6 @@ struct ProcessorStats {
   int64_t failures = 0;  // of the handler
 };
 
-class JobHandler;
-struct JobOutcome;
 class TopicSources;
 
 class IdempotentProcessor {
@@ -109,14 +107,6 @@ class IdempotentProcessor {
       uint64_t topic_id, const std::vector<ConsumedRecord>& records,
       const std::function<bool()>& should_stop = [] { return false; });
 
-  // For Quorate's own use: makes one attempt with `jobs` in place of the
-  // handler; see job.h. Without a queue, the last failure is an error.
-  // `should_wait` is asked whenever a busy database delays a finished job.
-  absl::StatusOr<JobOutcome> ProcessJob(
-      uint64_t topic_id, const ConsumedRecord& record, JobHandler& jobs,
-      const std::function<void()>& keep_alive,
-      const std::function<bool()>& should_wait);
-
   // The next offset to be processed; nothing: none was yet.
   absl::StatusOr<std::optional<int64_t>> Position(
       uint64_t topic_id, const TopicPartition& partition);
@@ -132,6 +122,8 @@ class IdempotentProcessor {
   const std::string& group() const { return options_.group; }
 
  private:
+  friend class JobLedger;
+
   enum class Verdict { kProcess, kDuplicate };
   struct Attempt {
     Verdict verdict = Verdict::kProcess;
@@ -143,6 +135,7 @@ class IdempotentProcessor {
                       std::unique_ptr<Sqlite> db);
 
   uint64_t KeyOf(uint64_t topic_id, const TopicPartition& partition) const;
+  std::string IdOf(uint64_t topic_id, const ConsumedRecord& record) const;
   absl::Status Hook(ProcessorStep step) const;
   bool IsProven(const TopicPartition& partition) const;
   absl::Status ProcessSome(uint64_t topic_id,
@@ -152,8 +145,6 @@ class IdempotentProcessor {
   absl::StatusOr<Attempt> Begin(uint64_t topic_id,
                                 const ConsumedRecord& record);
   absl::Status ProcessOne(uint64_t topic_id, const ConsumedRecord& record);
-  absl::Status MarkJob(uint64_t topic_id, const ConsumedRecord& record,
-                       const std::function<bool()>& should_wait);
   // Counts the attempt, and stores its error.
   absl::Status Fail(uint64_t topic_id, const ConsumedRecord& record,
                     int32_t attempt, const absl::Status& why);

@@ -132,9 +132,11 @@ absl::Status GuardedCommand::CheckGuard() const {
       "was killed or could not fork; check ulimit -u, and start again"));
 }
 
-bool GuardedCommand::IsEnding() {
-  if (!CanFindDescendants()) return Poll().has_value();
-  return IsPending(launch_.command, {SIGKILL}).value_or(true) || Poll();
+bool GuardedCommand::IsBeingKilled() {
+  const std::optional<bool> is_pending = IsPending(launch_.command, {SIGKILL});
+  // If the process is gone, the launcher is about to report its exit code.
+  if (!is_pending) Await(absl::Milliseconds(100));
+  return is_pending.value_or(false);
 }
 
 // The launcher blocks all signals, so they stay pending there.

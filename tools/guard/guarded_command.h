@@ -49,8 +49,8 @@ class GuardedCommand {
   std::optional<int> Poll() { return Await(absl::ZeroDuration()); }
   // The same, after waiting for its end for at most `timeout`.
   std::optional<int> Await(absl::Duration timeout);
-  // Whether it has ended, or has got SIGKILL. A large process dies slowly.
-  bool IsEnding();
+  // Whether it has got SIGKILL, but not yet ended. A large process dies slowly.
+  bool IsBeingKilled();
   // Whether a supervisor has told all processes to end, and not only this one.
   bool WasSignalled() const;
   // Returns a living process of the latest run, even one of another user, or 0.

@@ -72,6 +72,7 @@ folder_library(
         "//tools/kubernetes",
         "//tools/provision",
         "//tools/quorate:context",
+        "//tools/worker",
         "//tools/zookeeper",
         "@com_google_protobuf//:protobuf",
     ],

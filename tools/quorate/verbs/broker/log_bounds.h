@@ -11,13 +11,9 @@
 #include "broker/client/admin.h"
 #include "broker/client/topic_partition.h"
 #include "broker/image/cluster_image.h"
+#include "tools/worker/backlog.h"
 
 namespace quorate::tools {
-
-struct LogBounds {
-  int64_t start = 0;
-  int64_t end = 0;
-};
 
 // Fails if the leader of any partition does not answer in time.
 absl::StatusOr<std::map<broker::TopicPartition, LogBounds>> AllLogBounds(

@@ -1,4 +1,4 @@
-#include "broker/processor/job_locks.h"
+#include "tools/worker/job_locks.h"
 
 #include <fcntl.h>
 #include <unistd.h>
@@ -11,7 +11,7 @@
 #include "coord/client/error.h"
 #include "xxhash.h"
 
-namespace quorate::broker {
+namespace quorate::tools {
 namespace {
 
 // Equal hashes only make one job wait for another.
@@ -72,4 +72,4 @@ bool JobLocks::IsAnyHeldElsewhere() const {
   return fcntl(fd_, F_OFD_GETLK, &all) == 0 && all.l_type != F_UNLCK;
 }
 
-}  // namespace quorate::broker
+}  // namespace quorate::tools

@@ -1,8 +1,8 @@
 // CommandJobs: runs the command of `quorate process` for each message, and
 // reports failures. Use it on the main thread only.
 
-#ifndef QUORATE_TOOLS_QUORATE_VERBS_BROKER_COMMAND_JOBS_H_
-#define QUORATE_TOOLS_QUORATE_VERBS_BROKER_COMMAND_JOBS_H_
+#ifndef QUORATE_TOOLS_WORKER_COMMAND_JOBS_H_
+#define QUORATE_TOOLS_WORKER_COMMAND_JOBS_H_
 
 #include <cstdint>
 #include <map>
@@ -14,10 +14,10 @@
 
 #include "absl/status/status.h"
 #include "absl/time/time.h"
-#include "broker/processor/job.h"
 #include "tools/common/console.h"
 #include "tools/common/interrupt.h"
 #include "tools/guard/guarded_command.h"
+#include "tools/worker/job.h"
 
 namespace quorate::tools {
 
@@ -28,7 +28,7 @@ struct JobPolicy {
   std::optional<absl::Duration> drain;
 };
 
-class CommandJobs final : public broker::JobHandler {
+class CommandJobs final : public JobHandler {
  public:
   // `console` must outlive it. `queue` is the options by which `quorate dlq`
   // finds the dead letters.
@@ -43,25 +43,31 @@ class CommandJobs final : public broker::JobHandler {
   absl::Status Prepare(const std::string& database, const std::string& group);
   // Call it before the first job. `interrupt` must outlive the last one.
   void StopAt(const Interrupt& interrupt) { interrupt_ = &interrupt; }
+  // From now on, an outage of the dead letter queue does not stop the worker.
+  void WaitForQueue() { waits_for_queue_ = true; }
   // The number of messages that were run again after an earlier attempt.
   int64_t repeated() const { return repeated_; }
 
-  broker::JobLocks& locks() override { return *locks_; }
-  absl::Status Run(const broker::Job& job) override;
-  void Report(const broker::ConsumedRecord& record,
-              const broker::JobOutcome& outcome) override;
+  JobLocks& locks() override { return *locks_; }
+  absl::StatusOr<AttemptEnd> Run(const Job& job) override;
+  void CleanUp(const Job& job, AttemptVerdict verdict) override;
+  void ReportFailure(const Job& job, AttemptVerdict verdict,
+                     const std::string& failure) override;
+  void ReportRunsElsewhere(const broker::ConsumedRecord& record) override;
+  bool OnQueueOutage(const absl::Status& why) override;
 
  private:
-  // Returns false if the job must be stopped, or a signal has ended it.
-  bool AwaitOwnEnd(const broker::Job& job);
+  // Returns when the command has ended, or must be stopped.
+  void AwaitEnd(const Job& job);
 
   const Console& console_;
   const std::vector<std::string> words_;
   const std::string queue_;
   const JobPolicy policy_;
-  std::unique_ptr<broker::JobLocks> locks_;
+  std::unique_ptr<JobLocks> locks_;
   GuardedCommand command_;
   const Interrupt* interrupt_ = nullptr;
+  bool waits_for_queue_ = false;
   int64_t repeated_ = 0;
   // The offsets of each partition's latest such messages.
   std::map<int32_t, int64_t> last_repeated_;
@@ -70,4 +76,4 @@ class CommandJobs final : public broker::JobHandler {
 
 }  // namespace quorate::tools
 
-#endif  // QUORATE_TOOLS_QUORATE_VERBS_BROKER_COMMAND_JOBS_H_
+#endif  // QUORATE_TOOLS_WORKER_COMMAND_JOBS_H_

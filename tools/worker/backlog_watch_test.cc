@@ -1,4 +1,4 @@
-#include "tools/quorate/verbs/broker/backlog_watch.h"
+#include "tools/worker/backlog_watch.h"
 
 #include <cstdint>
 #include <map>

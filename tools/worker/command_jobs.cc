@@ -1,4 +1,4 @@
-#include "tools/quorate/verbs/broker/command_jobs.h"
+#include "tools/worker/command_jobs.h"
 
 #include <sys/mman.h>
 #include <unistd.h>
@@ -72,8 +72,7 @@ absl::StatusOr<Fd> FileInMemory(const std::string& content) {
   return file;
 }
 
-GuardedCommand::Variables VariablesOf(const broker::Job& job,
-                                      const Console& console) {
+GuardedCommand::Variables VariablesOf(const Job& job, const Console& console) {
   const broker::ConsumedRecord& consumed = job.record;
   GuardedCommand::Variables variables = {
       {"QUORATE_MESSAGE_ID", job.message_id},
@@ -100,36 +99,32 @@ GuardedCommand::Variables VariablesOf(const broker::Job& job,
 absl::Status CommandJobs::Prepare(const std::string& database,
                                   const std::string& group) {
   RETURN_IF_ERROR(CheckProgramExists(words_.front()));
-  ASSIGN_OR_RETURN(locks_, broker::JobLocks::Open(database, group));
+  ASSIGN_OR_RETURN(locks_, JobLocks::Open(database, group));
   // The guard inherits the locks.
   return command_.Prepare(words_, GuardedCommand::Terminal::kNone);
 }
 
-bool CommandJobs::AwaitOwnEnd(const broker::Job& job) {
+void CommandJobs::AwaitEnd(const Job& job) {
   while (!command_.Await(kJobTick) && !interrupt_->HasCome()) job.keep_alive();
   if (command_.Poll() != 0 || command_.WasSignalled())
     interrupt_->Wait(kSignalLag);
-  if (!interrupt_->HasCome()) return true;
-  // After a signal, 0 may only mean that the command has cleaned up.
-  if (!policy_.drain) return false;
-  if (!command_.Poll()) {
+  if (!interrupt_->HasCome()) return;
+  if (policy_.drain && !command_.Poll()) {
     console_.Remark(absl::StrCat(
         "waiting up to ", absl::FormatDuration(*policy_.drain), " for ",
         NameOfMessage(job.record), "; a second signal stops it"));
-  }
-  const int64_t start_ms = MonotonicMs();
-  while (!command_.Await(kJobTick)) {
-    if (interrupt_->HasComeAgain() ||
-        absl::Milliseconds(MonotonicMs() - start_ms) >= *policy_.drain) {
-      return false;
+    const int64_t start_ms = MonotonicMs();
+    while (!command_.Await(kJobTick) && !interrupt_->HasComeAgain() &&
+           absl::Milliseconds(MonotonicMs() - start_ms) < *policy_.drain) {
+      job.keep_alive();
     }
-    job.keep_alive();
   }
+  // The signal may reach the launcher last, and a script may be about to report
+  // that its child was killed.
   absl::SleepFor(kSignalLag);
-  return command_.Poll() != 128 + SIGTERM && !command_.WasSignalled();
 }
 
-absl::Status CommandJobs::Run(const broker::Job& job) {
+absl::StatusOr<AttemptEnd> CommandJobs::Run(const Job& job) {
   if (interrupt_->HasCome()) return absl::CancelledError();
   ASSIGN_OR_RETURN(const Fd input, FileInMemory(job.record.record.value));
   const absl::Status started =
@@ -137,63 +132,69 @@ absl::Status CommandJobs::Run(const broker::Job& job) {
   RETURN_IF_ERROR(command_.CheckGuard());
   if (!started.ok()) return UsageError(started.message());
   if (job.attempt > 1 && MoveTo(job.record, last_repeated_)) ++repeated_;
+  AwaitEnd(job);
+  AttemptEnd end = {.is_worker_stopping = interrupt_->HasCome(),
+                    .drains = policy_.drain.has_value()};
+  end.was_signalled = end.is_worker_stopping && command_.WasSignalled();
+  const bool is_dying = !command_.Poll() && command_.IsBeingKilled();
+  end.exit_code = is_dying ? 128 + SIGKILL : command_.Poll();
+  RETURN_IF_ERROR(command_.CheckGuard());
+  const int code = end.exit_code.value_or(0);
+  if (code == 0) return end;
+  const bool was_killed = is_dying || command_.was_killed();
+  end.gives_up = !was_killed && code == policy_.give_up_code;
+  end.is_output_closed = !IsStillRead(console_.out);
+  end.failure =
+      was_killed ? absl::StrCat("the command was killed by signal ", code - 128)
+                 : absl::StrCat("the command exited with code ", code);
+  return end;
+}
+
+void CommandJobs::CleanUp(const Job& job, AttemptVerdict verdict) {
+  if (verdict == AttemptVerdict::kFinished) return;
   const auto keep_alive = [&job] {
     job.keep_alive();
     return true;
   };
-  if (!AwaitOwnEnd(job)) {
-    // A script may be about to report that its child was killed.
-    command_.Await(kSignalLag);
-    const bool was_ending = command_.IsEnding();
+  // The job's next attempt, here or at another worker, must not overlap with
+  // what is left of this one.
+  if (verdict == AttemptVerdict::kInterrupted) {
     command_.Stop(kJobGrace, interrupt_->CameFromKeyboard(),
                   [] { return false; });
-    // If we left now, another worker could run the message beside this job.
     AwaitSurvivors(command_, console_, *interrupt_, keep_alive);
-    WarnOfSurvivors(command_, console_);
-    // systemd stops the worker when the kernel kills a job for its memory, and
-    // that job would return for ever. A later SIGKILL only answers the stop.
-    if (!was_ending || command_.Poll() != 128 + SIGKILL) {
-      console_.Warn(absl::StrCat(NameOfMessage(job.record),
-                                 " was interrupted, and will be run again"));
-      return absl::CancelledError();
-    }
+    console_.Warn(absl::StrCat(NameOfMessage(job.record),
+                               " was interrupted, and will be run again"));
+  } else {
+    AwaitLeftovers(command_, keep_alive);
+    command_.KillLatestRun();
   }
-  RETURN_IF_ERROR(command_.CheckGuard());
-  const int code = *command_.Poll();
-  if (code == 0) return absl::OkStatus();
-  AwaitLeftovers(command_, keep_alive);
-  // Its next attempt must not overlap with what is left of this one.
-  command_.KillLatestRun();
   WarnOfSurvivors(command_, console_);
-  // Otherwise `| head` would turn all remaining messages into dead letters.
-  if (!IsStillRead(console_.out))
-    return LocalError("the reader of standard output has exited");
-  if (command_.was_killed()) {
-    return KindError(
-        absl::StatusCode::kAborted, broker::kJobFailed,
-        absl::StrCat("the command was killed by signal ", code - 128));
-  }
-  return KindError(
-      code == policy_.give_up_code ? absl::StatusCode::kInvalidArgument
-                                   : absl::StatusCode::kAborted,
-      broker::kJobFailed, absl::StrCat("the command exited with code ", code));
 }
 
-void CommandJobs::Report(const broker::ConsumedRecord& record,
-                         const broker::JobOutcome& outcome) {
-  using Kind = broker::JobOutcome::Kind;
-  if (outcome.kind == Kind::kRunsElsewhere && MoveTo(record, last_awaited_)) {
-    console_.Remark(absl::StrCat("waiting for ", NameOfMessage(record),
-                                 ", which another worker has started"));
-  }
-  if (outcome.failure.ok()) return;
+void CommandJobs::ReportFailure(const Job& job, AttemptVerdict verdict,
+                                const std::string& failure) {
   console_.Warn(absl::StrCat(
-      NameOfMessage(record), " failed in attempt ", outcome.attempt, ": ",
-      outcome.failure.message(),
-      outcome.kind == Kind::kRetry
+      NameOfMessage(job.record), " failed in attempt ", job.attempt, ": ",
+      failure,
+      verdict == AttemptVerdict::kRepeat
           ? "; it will be repeated"
           : "; it is now a dead letter. To send it again: quorate dlq replay " +
                 queue_ + console_.destination_flags));
+}
+
+void CommandJobs::ReportRunsElsewhere(const broker::ConsumedRecord& record) {
+  if (!MoveTo(record, last_awaited_)) return;
+  console_.Remark(absl::StrCat("waiting for ", NameOfMessage(record),
+                               ", which another worker has started"));
+}
+
+bool CommandJobs::OnQueueOutage(const absl::Status& why) {
+  if (waits_for_queue_) {
+    console_.Warn(
+        absl::StrCat("a partition waits until its dead letter can be stored: ",
+                     why.message()));
+  }
+  return waits_for_queue_;
 }
 
 }  // namespace quorate::tools

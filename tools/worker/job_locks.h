@@ -4,8 +4,8 @@
 // A forked child shares the locks until it calls exec, so a guard can keep them
 // after its worker is killed. Errors have the kind LocalFile. Not thread-safe.
 
-#ifndef QUORATE_BROKER_PROCESSOR_JOB_LOCKS_H_
-#define QUORATE_BROKER_PROCESSOR_JOB_LOCKS_H_
+#ifndef QUORATE_TOOLS_WORKER_JOB_LOCKS_H_
+#define QUORATE_TOOLS_WORKER_JOB_LOCKS_H_
 
 #include <cstdint>
 #include <memory>
@@ -13,7 +13,7 @@
 
 #include "absl/status/statusor.h"
 
-namespace quorate::broker {
+namespace quorate::tools {
 
 class JobLocks {
  public:
@@ -35,6 +35,6 @@ class JobLocks {
   const int64_t first_byte_;  // of the group's range
 };
 
-}  // namespace quorate::broker
+}  // namespace quorate::tools
 
-#endif  // QUORATE_BROKER_PROCESSOR_JOB_LOCKS_H_
+#endif  // QUORATE_TOOLS_WORKER_JOB_LOCKS_H_

@@ -1,10 +1,9 @@
 // Jobs of several workers, over brokers of this process.
 
-#include "broker/processor/job.h"
+#include "tools/worker/job_runner.h"
 
 #include <atomic>
 #include <chrono>
-#include <cstdio>
 #include <filesystem>
 #include <functional>
 #include <future>
@@ -16,25 +15,42 @@
 
 #include "absl/strings/str_cat.h"
 #include "broker/client/admin.h"
-#include "broker/client/clock.h"
 #include "broker/client/producer.h"
 #include "broker/client/testing/fake_cluster.h"
 #include "broker/dlq/spool.h"
 #include "broker/error/broker_error.h"
 #include "broker/processor/processor.h"
 #include "broker/processor/run.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/error.h"
+#include "coord/runtime/monotonic_clock.h"
 #include "gtest/gtest.h"
 
-namespace quorate::broker {
+namespace quorate::tools {
 namespace {
+
+using broker::Admin;
+using broker::ConsumedRecord;
+using broker::Consumer;
+using broker::DeadLetter;
+using broker::DeadLetterQueue;
+using broker::ErrorKind;
+using broker::FakeCluster;
+using broker::IdempotentProcessor;
+using broker::Message;
+using broker::ProcessorOptions;
+using broker::ProcessorStats;
+using broker::Producer;
+using broker::Record;
+using broker::RunOptions;
+using broker::SpoolDlq;
+using broker::SpooledLetter;
+using broker::Sqlite;
 
 using Runs = std::vector<std::string>;
 
-absl::Status JobError() {
-  return client::MakeError(absl::StatusCode::kAborted, "broken",
-                           {.kind = kJobFailed});
-}
+AttemptEnd Success() { return {.exit_code = 0}; }
+AttemptEnd Failure() { return {.exit_code = 1, .failure = "broken"}; }
 
 // Calls `step` until `is_done`, and returns false after 30 s.
 bool RepeatUntil(
@@ -56,20 +72,22 @@ class TestWorker : public JobHandler {
         processor_(*IdempotentProcessor::Open(options, nullptr)) {}
 
   JobLocks& locks() override { return *locks_; }
-  absl::Status Run(const Job& job) override {
+  absl::StatusOr<AttemptEnd> Run(const Job& job) override {
     runs.push_back(absl::StrCat(job.record.record.value, job.attempt));
     return work(job);
   }
-  void Report(const ConsumedRecord&, const JobOutcome& outcome) override {
-    if (outcome.kind == JobOutcome::Kind::kRunsElsewhere) has_waited = true;
+  void CleanUp(const Job&, AttemptVerdict) override {}
+  void ReportFailure(const Job&, AttemptVerdict, const std::string&) override {}
+  void ReportRunsElsewhere(const ConsumedRecord&) override {
+    has_waited = true;
+  }
+  bool OnQueueOutage(const absl::Status& why) override {
+    on_queue_outage(why);
+    return true;
   }
 
   absl::Status RunUntil(const std::function<bool()>& is_done) {
-    RunOptions options = {.retry_ms = retry_ms,
-                          .jobs = this,
-                          .follows_group = follows_group,
-                          .on_queue_outage = on_queue_outage,
-                          .only_commits = only_commits};
+    RunOptions options = {.retry_ms = retry_ms};
     options.consumer.client = {.bootstrap = cluster_.Addresses()};
     options.consumer.topics = {"t"};
     options.consumer.session_timeout_ms = 2'000;
@@ -78,7 +96,13 @@ class TestWorker : public JobHandler {
     options.should_stop = [&] {
       return is_done() || MonotonicMs() > deadline_ms;
     };
-    absl::Status status = RunProcessor(*processor_, options);
+    const auto admin = *Admin::Create(options.consumer.client);
+    GroupOffsets group(*processor_, *admin, follows_group);
+    JobRunner runner(*processor_, group, *this, options);
+    RETURN_IF_ERROR(runner.Open());
+    absl::Status status =
+        only_commits ? runner.CommitUntil(options.should_stop) : runner.Run();
+    status.Update(runner.Close());
     EXPECT_LT(MonotonicMs(), deadline_ms) << "the worker has stalled";
     return status;
   }
@@ -93,8 +117,8 @@ class TestWorker : public JobHandler {
   Sqlite& db() { return processor_->db(); }
   const ProcessorStats& stats() const { return processor_->stats(); }
 
-  std::function<absl::Status(const Job&)> work = [](const Job&) {
-    return absl::OkStatus();
+  std::function<absl::StatusOr<AttemptEnd>(const Job&)> work = [](const Job&) {
+    return Success();
   };
   int64_t retry_ms = 1;
   bool follows_group = false;
@@ -144,7 +168,7 @@ TEST_F(JobTest, AFailingJobKeepsItsPlaceUntilItIsADeadLetter) {
   for (const char* value : {"a", "a", "b", "c"}) Send(0, value);
   TestWorker worker(cluster_, options_);
   worker.work = [](const Job& job) {
-    return job.message_id == "b" ? JobError() : absl::OkStatus();
+    return job.message_id == "b" ? Failure() : Success();
   };
   ASSERT_EQ(worker.Finish(2), absl::OkStatus());
   EXPECT_EQ(worker.runs, (Runs{"a1", "b1", "b2", "b3", "c1"}));
@@ -160,7 +184,7 @@ TEST_F(JobTest, OnlyAFailureCostsAnAttemptAndTheLastOneEndsTheRun) {
   TestWorker worker(cluster_, options_);
   worker.work = [](const Job&) { return absl::NotFoundError("no program"); };
   EXPECT_TRUE(absl::IsNotFound(worker.Finish(1)));
-  worker.work = [](const Job&) { return JobError(); };
+  worker.work = [](const Job&) { return Failure(); };
   EXPECT_TRUE(client::IsError(worker.Finish(1), kJobFailed));
   EXPECT_EQ(worker.runs, (Runs{"a1", "a1", "a2", "a3"}));
   EXPECT_LE(cluster_.CommittedOffset("g", {"t", 0}), 0);
@@ -175,7 +199,7 @@ TEST_F(JobTest, ALongJobDelaysNoOtherWorkerAndIsNotStartedTwice) {
   first.work = [&](const Job& job) {
     has_started = true;
     EXPECT_TRUE(RepeatUntil([&] { return may_end.load(); }, job.keep_alive));
-    return absl::OkStatus();
+    return Success();
   };
   auto running =
       std::async(std::launch::async, [&] { return first.Finish(1); });
@@ -203,7 +227,7 @@ TEST_F(JobTest, AJobOfAFrozenWorkerHoldsUpOnlyItsPartition) {
   EXPECT_FALSE((*JobLocks::Open(options_.path, "other"))->IsAnyHeldElsewhere());
   worker.work = [&](const Job& job) {
     if (job.message_id == "y") frozen->UnlockAll();
-    return absl::OkStatus();
+    return Success();
   };
   ASSERT_EQ(worker.Finish(4), absl::OkStatus());
   EXPECT_EQ(worker.runs, (Runs{"x1", "y1", "a1", "b1"}));
@@ -264,7 +288,7 @@ TEST_F(JobTest, TheGroupFollowsWhileOneJobWaitsAndAnotherRuns) {
           [&] { return cluster_.CommittedOffset("g", {"t", 1}) == 1; },
           job.keep_alive));
     }
-    return job.message_id == "bad" ? JobError() : absl::OkStatus();
+    return job.message_id == "bad" ? Failure() : Success();
   };
   ASSERT_EQ(worker.RunUntilCommitted(1, 2), absl::OkStatus());
   EXPECT_EQ(cluster_.CommittedOffset("g", {"t", 0}), -1);
@@ -301,7 +325,7 @@ TEST_F(JobTest, RetentionNeitherMovesTheGroupNorCausesARefusal) {
   EXPECT_EQ(cluster_.CommittedOffset("g", {"t", 0}), 1);
   // Release 0.24.0 committed the start of the log.
   ResetGroup(cluster_, 3);
-  worker.work = [](const Job&) { return absl::OkStatus(); };
+  worker.work = [](const Job&) { return Success(); };
   EXPECT_EQ(worker.RunUntilCommitted(0, 4), absl::OkStatus());
 }
 
@@ -310,7 +334,7 @@ TEST_F(JobTest, ARecreatedTopicInheritsNoOffset) {
   for (const char* value : {"a", "last"}) Send(0, value);
   TestWorker worker(cluster_, options_);
   worker.work = [&](const Job& job) {
-    if (job.message_id == "a") return absl::OkStatus();
+    if (job.message_id == "a") return Success();
     cluster_.RemoveTopic("t");
     cluster_.AddTopic("t", 2);
     const int listed = cluster_.Calls(FakeCluster::Method::kListOffsets);
@@ -322,7 +346,7 @@ TEST_F(JobTest, ARecreatedTopicInheritsNoOffset) {
                  cluster_.Members("g") == 1;
         },
         job.keep_alive));
-    return JobError();
+    return Failure();
   };
   EXPECT_TRUE(client::IsError(worker.Finish(2), kJobFailed));
   EXPECT_EQ(cluster_.CommittedOffset("g", {"t", 0}), -1);
@@ -436,7 +460,7 @@ TEST_F(JobTest, AnOutageOfTheQueueNeitherEndsTheRunNorRepeatsTheJob) {
   for (const char* value : {"bad", "good"}) Send(0, value);
   TestWorker worker(cluster_, options_);
   worker.work = [](const Job& job) {
-    return job.message_id == "bad" ? JobError() : absl::OkStatus();
+    return job.message_id == "bad" ? Failure() : Success();
   };
   int outages = 0;
   worker.on_queue_outage = [&](const auto&) { queue->is_down = ++outages < 3; };
@@ -450,11 +474,13 @@ TEST_F(JobTest, AFullDatabaseIsNoOutageOfTheQueue) {
   TestWorker worker(cluster_, options_);
   // The mark of the finished job then needs a new page, and gets none.
   worker.work = [&](const Job&) {
-    return worker.db().Execute(
-        "CREATE TABLE ballast (bytes);"
-        "CREATE TRIGGER grow AFTER INSERT ON quorate_seen"
-        " BEGIN INSERT INTO ballast VALUES (zeroblob(100000)); END;"
-        "PRAGMA max_page_count = 1");
+    EXPECT_EQ(worker.db().Execute(
+                  "CREATE TABLE ballast (bytes);"
+                  "CREATE TRIGGER grow AFTER INSERT ON quorate_seen"
+                  " BEGIN INSERT INTO ballast VALUES (zeroblob(100000)); END;"
+                  "PRAGMA max_page_count = 1"),
+              absl::OkStatus());
+    return Success();
   };
   worker.on_queue_outage = [](const absl::Status& why) { FAIL() << why; };
   const absl::Status status = worker.Finish(1);
@@ -468,9 +494,8 @@ TEST_F(JobTest, AJobThatHasGivenUpIsNotRepeatedAfterAnOutageOfTheQueue) {
   for (const char* value : {"bad", "good"}) Send(0, value);
   TestWorker worker(cluster_, options_);
   worker.work = [](const Job& job) {
-    if (job.message_id == "good") return absl::OkStatus();
-    return client::MakeError(absl::StatusCode::kInvalidArgument, "hopeless",
-                             {.kind = kJobFailed});
+    if (job.message_id == "good") return Success();
+    return AttemptEnd{.exit_code = 65, .gives_up = true};
   };
   worker.on_queue_outage = [&](const auto&) { queue->is_down = false; };
   ASSERT_EQ(worker.Finish(1), absl::OkStatus());
@@ -479,4 +504,4 @@ TEST_F(JobTest, AJobThatHasGivenUpIsNotRepeatedAfterAnOutageOfTheQueue) {
 }
 
 }  // namespace
-}  // namespace quorate::broker
+}  // namespace quorate::tools

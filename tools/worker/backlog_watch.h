@@ -4,8 +4,8 @@
 //
 // Not thread-safe.
 
-#ifndef QUORATE_TOOLS_QUORATE_VERBS_BROKER_BACKLOG_WATCH_H_
-#define QUORATE_TOOLS_QUORATE_VERBS_BROKER_BACKLOG_WATCH_H_
+#ifndef QUORATE_TOOLS_WORKER_BACKLOG_WATCH_H_
+#define QUORATE_TOOLS_WORKER_BACKLOG_WATCH_H_
 
 #include <cstdint>
 #include <functional>
@@ -48,4 +48,4 @@ class BacklogWatch {
 
 }  // namespace quorate::tools
 
-#endif  // QUORATE_TOOLS_QUORATE_VERBS_BROKER_BACKLOG_WATCH_H_
+#endif  // QUORATE_TOOLS_WORKER_BACKLOG_WATCH_H_
