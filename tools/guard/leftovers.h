@@ -1,10 +1,10 @@
 // What `lock`, `elect` and `process` do about the processes that a command
 // leaves.
 //
-// After a failure, they get a second to end, and are then stopped. One that may
-// not be stopped, as under sudo, draws a warning. Only after a signal is it
-// waited for: otherwise it may be a service, and no user may be there to end
-// the wait.
+// After a failure, or a worker's last job, they get a second to end, and are
+// then stopped. One that may not be stopped, as under sudo, draws a warning.
+// Only after a signal is it waited for: otherwise it may be a service, and no
+// user may be there to end the wait.
 //
 // Each wait calls `may_wait` several times a second, and ends if that is false.
 

@@ -171,6 +171,10 @@ void CommandJobs::CleanUp(const Job& job, AttemptVerdict verdict) {
   WarnOfSurvivors(command_, console_);
 }
 
+void CommandJobs::AwaitLastJob() {
+  AwaitLeftovers(command_, [this] { return !interrupt_->HasComeAgain(); });
+}
+
 void CommandJobs::ReportFailure(const Job& job, AttemptVerdict verdict,
                                 const std::string& failure) {
   console_.Warn(absl::StrCat(

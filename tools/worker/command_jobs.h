@@ -45,6 +45,8 @@ class CommandJobs final : public JobHandler {
   void StopAt(const Interrupt& interrupt) { interrupt_ = &interrupt; }
   // From now on, an outage of the dead letter queue does not stop the worker.
   void WaitForQueue() { waits_for_queue_ = true; }
+  // Lets what the last job has left finish, before the destructor kills it.
+  void AwaitLastJob();
   // The number of messages that were run again after an earlier attempt.
   int64_t repeated() const { return repeated_; }
 

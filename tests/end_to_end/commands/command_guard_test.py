@@ -226,6 +226,12 @@ class CommandGuardTest(unittest.TestCase):
         self.assertEqual(self.start(self.worker(), script).wait(60), 0)
         self.assertEqual(self.log(), ["why"])
 
+    def test_the_last_job_can_finish_its_log(self) -> None:
+        script = "(sleep 0.3; echo done > log) & hide daemon"
+        self.assertEqual(self.start(self.worker(), script).wait(60), 0)
+        self.assertEqual(self.log(), ["done"])
+        self.assertEqual(self.survivors(), [])
+
     def test_a_job_that_cannot_be_stopped_does_not_run_twice_at_once(
             self) -> None:
         words = self.worker()
