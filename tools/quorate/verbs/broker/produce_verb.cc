@@ -348,8 +348,10 @@ absl::Status Run(Context& context, const ProduceOptions& options) {
   const Interrupt interrupt;
   ASSIGN_OR_RETURN(auto lines, LineSource::Open(options.file, interrupt.fd()));
   Tally tally(context);  // outlives the producer
-  ASSIGN_OR_RETURN(const auto topic_dlq,
-                   OpenQueueTopic(context, options.dlq_topic, options.dlq));
+  ASSIGN_OR_RETURN(const QueueTopic opened,
+                   OpenQueueTopic(context, options.dlq_topic, options.dlq,
+                                  IfNoQueue::kWarn));
+  const std::shared_ptr<broker::TopicDlq>& topic_dlq = opened.queue;
   std::shared_ptr<broker::SpoolDlq> spool;
   ASSIGN_OR_RETURN(const auto producer,
                    NewProducer(context, options, topic_dlq, spool));
