@@ -17,6 +17,7 @@ PROGRAMS = {
     "coordd": "member of a Quorate ensemble",
     "brokerd": "message broker of a Quorate cluster",
     "quorate-drill": "reproduce a split brain on real processes",
+    "quorate-pod": "run the commands of the pods of Quorate's Helm chart",
 }
 ARGUMENTS = ("Positionals", "Arguments", "Options")
 COMMANDS = ("Subcommands", "Commands")

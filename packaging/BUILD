@@ -44,6 +44,7 @@ INSTALLED = glob([
     "//packaging/monitoring:files",
     "//tools/cluster/preload:libquorate-partition.so",
     "//tools/drill:quorate-drill",
+    "//tools/kubernetes:quorate-pod",
     "//tools/quorate",
 ]
 

@@ -33,10 +33,10 @@ compile_options=$(paste --serial --delimiters=' ' packaging/client/compile_optio
 link_options=$(paste --serial --delimiters=' ' packaging/client/link_options)
 
 for program in broker/server/brokerd coord/server/coordd \
-  tools/drill/quorate-drill tools/quorate/quorate; do
+  tools/drill/quorate-drill tools/kubernetes/quorate-pod tools/quorate/quorate; do
   install -D --strip --target-directory="${to}/bin" -- "${program}"
-  # The drills have no --version.
-  [[ "${program}" == */quorate-drill ]] ||
+  # The programs that quorate calls have no --version.
+  [[ "${program}" == */quorate-* ]] ||
     packaging/stamp "${commit}" "${to}/bin/${program##*/}"
 done
 

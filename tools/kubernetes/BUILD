@@ -1,4 +1,4 @@
-load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
+load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "program")
 
 folder_library(
     name = "kubernetes",
@@ -18,6 +18,24 @@ folder_library(
         "//tools/common",
         "//tools/provision",
         "@com_github_yhirose_cpp_httplib//:httplib",
+    ],
+)
+
+program(
+    name = "quorate-pod",
+    srcs = ["main.cc"],
+    grpc = True,
+    level = 1,
+    deps = [
+        ":kubernetes",
+        "//coord/base",
+        "//coord/client",
+        "//coord/runtime",
+        "//coord/runtime/grpc",
+        "//coord/runtime/tls",
+        "//third_party/grpc_compat:steady_waits",
+        "//tools/common",
+        "//tools/provision",
     ],
 )
 

@@ -69,7 +69,6 @@ folder_library(
         "//tools/common",
         "//tools/guard",
         "//tools/image",
-        "//tools/kubernetes",
         "//tools/provision",
         "//tools/quorate:context",
         "//tools/worker",

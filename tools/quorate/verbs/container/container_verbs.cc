@@ -2,9 +2,10 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
+#include <cerrno>
 #include <climits>
-#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -16,23 +17,14 @@
 #include "absl/strings/str_split.h"
 #include "absl/time/time.h"
 #include "coord/base/status_macros.h"
+#include "coord/runtime/tls/files.h"
+#include "tools/cluster/find_program.h"
 #include "tools/common/failure.h"
-#include "tools/common/interrupt.h"
 #include "tools/image/configure.h"
 #include "tools/image/setup.h"
-#include "tools/kubernetes/agent.h"
-#include "tools/kubernetes/api.h"
-#include "tools/kubernetes/leave.h"
-#include "tools/kubernetes/pod.h"
-#include "tools/kubernetes/release.h"
-#include "tools/kubernetes/reporter.h"
-#include "tools/kubernetes/volume.h"
-#include "tools/provision/contact.h"
 
 namespace quorate::tools {
 namespace {
-
-using kubernetes::Release;
 
 image::Container ThisContainer() {
   image::Container container;
@@ -78,44 +70,57 @@ absl::Status RunConfigure(const Console& console) {
   return absl::OkStatus();
 }
 
-EnsembleContact ContactFromPod(const Context& context, const Release& release) {
-  return EnsembleContact({.endpoints = {kubernetes::kLocalMember},
-                          .others = {release.pod().AddressOf(0)},
-                          .tls = context.destination().tls});
-}
+struct PodArguments {
+  std::string address;
+  std::string snapshot;
+};
 
-absl::Status RunPrepare(const Context& context, Release& release,
-                        kubernetes::Volume::Options options) {
-  EnsembleContact contact = ContactFromPod(context, release);
-  options.require_tls = !context.destination().tls.empty();
-  options.ask = [&](const std::vector<std::string>& addresses) {
-    return contact.AskAll(addresses);
-  };
-  kubernetes::Volume volume(context.console(), release, std::move(options));
-  kubernetes::Reporter reporter(context.console());
-  const Interrupt interrupt;
-  while (true) {
-    absl::Status status = volume.Prepare();
-    if (status.ok()) return status;
-    reporter.Report(std::string(status.message()));
-    if (interrupt.Wait(absl::Seconds(1))) return status;
+absl::Status ExecutePodProgram(const Context& context,
+                               const std::string& command,
+                               const PodArguments& given) {
+  if (context.in_shell())
+    return UsageError("this command cannot run in quorate's shell");
+  const absl::StatusOr<std::string> program =
+      FindProgram(context.options().program, "quorate-pod", "");
+  if (!program.ok()) {
+    return LocalError(
+        "there is no executable quorate-pod beside quorate; use the chart "
+        "with an image from tools/package");
   }
+  const TlsFiles& tls = context.destination().tls;
+  const std::pair<const char*, std::string> options[] = {
+      {"--run", command},
+      {"--address", given.address},
+      {"--from-snapshot", given.snapshot},
+      {"--timeout",
+       absl::StrCat(
+           absl::ToInt64Milliseconds(context.timeout(absl::Minutes(5))), "ms")},
+      {"--tls-cert", tls.cert},
+      {"--tls-key", tls.key},
+      {"--tls-ca", tls.ca}};
+  std::vector<std::string> words = {*program};
+  for (const auto& [name, value] : options) {
+    if (!value.empty()) words.push_back(absl::StrCat(name, "=", value));
+  }
+  if (context.console().json) words.emplace_back("--json");
+  std::vector<char*> argv(words.size() + 1);
+  std::ranges::transform(words, argv.begin(),
+                         [](std::string& word) { return word.data(); });
+  execv(argv[0], argv.data());
+  return SystemError("cannot run " + *program, errno);
 }
 
 // Adds a command that runs in a pod of the chart.
-Verb AddPodVerb(Verb& group, const std::string& name, const std::string& help,
-                std::function<absl::Status(Release&)> run) {
-  auto address = std::make_shared<std::string>();
+Verb AddPodVerb(Verb& group, const Context& context, const std::string& name,
+                const std::string& help,
+                const std::shared_ptr<PodArguments>& given) {
   Verb verb = group.AddVerb(name, help);
-  verb.Positional("ADDRESS", address.get(), "the address of this pod's member")
+  verb.Positional("ADDRESS", &given->address,
+                  "the address of this pod's member")
       .Example(absl::StrCat("quorate container ", name,
                             " zk-0.zk-members.default.svc:7400"))
-      .Does([address, run = std::move(run)]() -> absl::Status {
-        ASSIGN_OR_RETURN(kubernetes::Pod pod,
-                         kubernetes::Pod::FromAddress(*address));
-        ASSIGN_OR_RETURN(const auto api, kubernetes::ConnectFromPod());
-        Release release(*api, std::move(pod));
-        return run(release);
+      .Does([&context, name, given] {
+        return ExecutePodProgram(context, name, *given);
       });
   return verb;
 }
@@ -146,39 +151,20 @@ void AddContainerVerbs(CommandLine& line, Context& context) {
         return absl::OkStatus();
       });
 
-  auto volume = std::make_shared<kubernetes::Volume::Options>();
-  volume->directory = kubernetes::kDataDirectory;
-  AddPodVerb(group, "prepare",
+  const auto given = std::make_shared<PodArguments>();
+  AddPodVerb(group, context, "prepare",
              "wait until the pod's member may start, and first create or "
              "rescue the ensemble if necessary",
-             [volume, &context](Release& release) {
-               return RunPrepare(context, release, *volume);
-             })
-      .Option("--from-snapshot", &volume->snapshot, "FILE",
+             given)
+      .Option("--from-snapshot", &given->snapshot, "FILE",
               "wait until this saved snapshot exists, and create the ensemble "
               "from it");
-
-  AddPodVerb(group, "agent",
-             "keep the ensemble at the size of the pod's StatefulSet",
-             [&context](Release& release) -> absl::Status {
-               constexpr int kProbePort = 7402;
-               ASSIGN_OR_RETURN(const auto admin,
-                                client::AdminClient::Create(
-                                    {.endpoints = {kubernetes::kLocalMember},
-                                     .timeout_ms = 2'000,
-                                     .tls = context.destination().tls}));
-               return kubernetes::RunAgent(context.console(), release, *admin,
-                                           kProbePort);
-             });
-
-  AddPodVerb(group, "leave",
+  AddPodVerb(group, context, "agent",
+             "keep the ensemble at the size of the pod's StatefulSet", given);
+  AddPodVerb(group, context, "leave",
              "wait until the pod's member can stop safely (at most "
              "5m, or --timeout)",
-             [&context](Release& release) {
-               EnsembleContact contact = ContactFromPod(context, release);
-               return kubernetes::AwaitLeave(release, contact,
-                                             context.timeout(absl::Minutes(5)));
-             });
+             given);
 }
 
 }  // namespace quorate::tools
