@@ -44,10 +44,10 @@ program(
     additional_linker_inputs = [
         "//third_party:archives",
         "//third_party:static_link_options",
-        "@gperftools//:tcmalloc_is_installed",
+        "@mimalloc//:mimalloc_is_installed",
     ],
     linkopts = [
-        "-l:libtcmalloc_minimal.so.4",
+        "-lmimalloc",
         "-Wl,@$(location //third_party:static_link_options)",
     ],
     deps = [
