@@ -18,6 +18,7 @@
 #include "tools/common/failure.h"
 #include "tools/common/fd.h"
 #include "tools/common/pipe_reader.h"
+#include "tools/guard/descendants.h"
 #include "tools/guard/guarded_command.h"
 #include "tools/guard/leftovers.h"
 
@@ -124,6 +125,14 @@ void CommandJobs::AwaitEnd(const Job& job) {
   absl::SleepFor(kSignalLag);
 }
 
+// The launcher's signal stays pending for good. So unless the worker has one
+// too, it counts only against the first job that meets it.
+bool CommandJobs::WasJobSignalled(bool is_worker_stopping) {
+  if (is_worker_stopping)
+    return !CanFindDescendants() || command_.WasSignalled();
+  return command_.WasSignalled() && !std::exchange(has_met_signal_, true);
+}
+
 absl::StatusOr<AttemptEnd> CommandJobs::Run(const Job& job) {
   if (interrupt_->HasCome()) return absl::CancelledError();
   ASSIGN_OR_RETURN(const Fd input, FileInMemory(job.record.record.value));
@@ -135,12 +144,16 @@ absl::StatusOr<AttemptEnd> CommandJobs::Run(const Job& job) {
   AwaitEnd(job);
   AttemptEnd end = {.is_worker_stopping = interrupt_->HasCome(),
                     .drains = policy_.drain.has_value()};
-  end.was_signalled = end.is_worker_stopping && command_.WasSignalled();
+  end.was_signalled = WasJobSignalled(end.is_worker_stopping);
   const bool is_dying = !command_.Poll() && command_.IsBeingKilled();
   end.exit_code = is_dying ? 128 + SIGKILL : command_.Poll();
   RETURN_IF_ERROR(command_.CheckGuard());
   const int code = end.exit_code.value_or(0);
-  if (code == 0) return end;
+  if (code == 0) {
+    if (end.was_signalled)
+      end.failure = "the command exited with code 0, but after a signal";
+    return end;
+  }
   const bool was_killed = is_dying || command_.was_killed();
   end.gives_up = !was_killed && code == policy_.give_up_code;
   end.is_output_closed = !IsStillRead(console_.out);

@@ -33,7 +33,9 @@ AttemptVerdict JudgeAttempt(const AttemptEnd& end, bool is_last,
                              end.exit_code != 128 + SIGTERM;
     if (!has_drained) return AttemptVerdict::kInterrupted;
   }
-  if (end.exit_code == 0) return AttemptVerdict::kFinished;
+  // A supervisor may reach the worker only after the job has ended.
+  if (end.exit_code == 0 && !end.was_signalled)
+    return AttemptVerdict::kFinished;
   // Otherwise `| head` would turn all remaining messages into dead letters.
   if (end.is_output_closed) return AttemptVerdict::kStop;
   if (!is_last && !end.gives_up) return AttemptVerdict::kRepeat;

@@ -44,7 +44,7 @@ struct AttemptEnd {
   bool gives_up = false;  // It has exited with the code of --give-up-on.
   bool is_worker_stopping = false;  // The worker has got a signal.
   bool drains = false;              // The worker has --drain.
-  bool was_signalled = false;  // The job's processes have got that signal too.
+  bool was_signalled = false;  // All of the job's processes have got a signal.
   bool is_output_closed = false;  // The worker's standard output has no reader.
   std::string failure = {};       // what to report if it has failed
 };

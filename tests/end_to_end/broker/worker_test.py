@@ -306,6 +306,22 @@ class WorkerTest(unittest.TestCase):
         self.assertEqual((self.folder / "attempts").read_text().split(),
                          ["1"] * 4)
 
+    def test_a_job_that_is_signalled_before_its_worker_runs_again(self) -> None:
+        self.send(b"a\nb\n")
+        worker, _ = self.start(
+            "echo $(cat)$QUORATE_MESSAGE_ATTEMPT >> log; [ -e go ] && exit;"
+            "trap 'exit 0' TERM; : > go; : > ready;"
+            "while :; do sleep 0.05; done", "--until-end")
+        # A stopped worker cannot judge the job before all have their signal.
+        worker.send_signal(signal.SIGSTOP)
+        for pid in set(map(int, self.survivors())) - {worker.pid}:
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(pid, signal.SIGTERM)
+        worker.send_signal(signal.SIGCONT)
+        self.assertEqual(worker.wait(timeout=60), 0)
+        self.assertEqual((self.folder / "log").read_text().split(),
+                         ["a1", "a2", "b1"])
+
     def test_giving_up_and_replaying_one_dead_letter(self) -> None:
         self.send(b"a\nb\nc\n")
         script = ("echo $(cat)$QUORATE_MESSAGE_ATTEMPT >> log;"
