@@ -27,14 +27,16 @@ bool AwaitLeftovers(GuardedCommand& command,
 }
 
 void AwaitSurvivors(GuardedCommand& command, const Console& console,
-                    const Interrupt& interrupt,
+                    const Interrupt* interrupt,
                     absl::FunctionRef<bool()> may_wait) {
-  const auto waits = [&] { return !interrupt.HasComeAgain() && may_wait(); };
+  const auto waits = [&] {
+    return (interrupt == nullptr || !interrupt->HasComeAgain()) && may_wait();
+  };
   const pid_t pid = command.FindProcess(Daemons::kExclude);
   if (pid == 0 || !waits()) return;
-  console.Warn(
-      absl::StrCat("no permission to stop process ", pid,
-                   "; waiting until it ends, or a second signal comes"));
+  console.Warn(absl::StrCat(
+      "no permission to stop process ", pid, "; waiting until it ends",
+      interrupt == nullptr ? "" : ", or a second signal comes"));
   while (command.FindProcess(Daemons::kExclude) != 0 && waits())
     absl::SleepFor(5 * kLeftoversPoll);
 }

@@ -23,9 +23,10 @@ bool AwaitLeftovers(GuardedCommand& command,
                     absl::FunctionRef<bool()> may_wait);
 
 // Call these once the command's processes have been stopped. The first waits
-// until only daemons are left, or a second signal comes.
+// until only daemons are left, or `interrupt` gets a second signal. That may be
+// null.
 void AwaitSurvivors(GuardedCommand& command, const Console& console,
-                    const Interrupt& interrupt,
+                    const Interrupt* interrupt,
                     absl::FunctionRef<bool()> may_wait);
 void WarnOfSurvivors(GuardedCommand& command, const Console& console);
 

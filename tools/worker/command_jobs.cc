@@ -174,7 +174,10 @@ void CommandJobs::CleanUp(const Job& job, AttemptVerdict verdict) {
   if (verdict == AttemptVerdict::kInterrupted) {
     command_.Stop(kJobGrace, interrupt_->CameFromKeyboard(),
                   [] { return false; });
-    AwaitSurvivors(command_, console_, *interrupt_, keep_alive);
+    // A second signal that has ended a drain only asks for the job's stop.
+    const bool has_ended_drain = policy_.drain && interrupt_->HasComeAgain();
+    AwaitSurvivors(command_, console_, has_ended_drain ? nullptr : interrupt_,
+                   keep_alive);
     console_.Warn(absl::StrCat(NameOfMessage(job.record),
                                " was interrupted, and will be run again"));
   } else {

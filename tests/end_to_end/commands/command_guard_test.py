@@ -243,6 +243,21 @@ class CommandGuardTest(unittest.TestCase):
         self.assertEqual(self.start(words, "echo second >> log").wait(60), 0)
         self.assertEqual(self.log(), ["first", "second"])
 
+    def test_the_signal_that_ends_a_drain_does_not_end_that_wait(self) -> None:
+        words = self.worker()
+        self.start([*words, "--drain", "1h"],
+                   "echo $$ > pid; mv pid ready; sleep 10; echo first >> log",
+                   *WITHOUT_PERMISSION)
+        worker = parent_of(parent_of(parent_of(self.await_command())))
+
+        def waits_after_a_signal() -> bool:
+            os.kill(worker, signal.SIGTERM)
+            return "no permission" in self.errors()
+
+        self.await_that("it tries to stop the job", waits_after_a_signal)
+        self.assertEqual(self.start(words, "echo second >> log").wait(60), 0)
+        self.assertEqual(self.log(), ["first", "second"])
+
     def test_a_step_that_cannot_be_stopped_keeps_the_lock(self) -> None:
         for second_signal in False, True:
             words = self.lock()
