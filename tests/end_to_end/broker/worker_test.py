@@ -202,7 +202,8 @@ class WorkerTest(unittest.TestCase):
             old, _ = self.start(": > ready; sleep 4; cat >> done",
                                 "--follow-group", "--drain", "1m")
             self.process[-1] = "new"
-            self.work("cat >> done", "--follow-group")
+            # It has to wait for that job, which is no reason to time out.
+            self.work("cat >> done", "--follow-group", "--timeout", "2s")
             old.terminate()
             self.assertEqual(old.wait(timeout=60), 0)
         self.assertEqual((self.folder / "done").read_text(), "01")
