@@ -124,6 +124,8 @@ for list in "--brokers=${brokers}" "--endpoints=${members}"; do
   expect 4 WrongEnsemble dlq list --queue t "${list}"
   expect 0 "$(both "${brokers%,*}" "${stray}")" controller show "${list}"
 done
+echo damaged > bad-pin
+expect 4 WrongEnsemble dlq list --queue "t@${brokers}" --pin-file bad-pin
 said=$(quorate dlq list --queue "t@${brokers}" --pin-file pin 2>&1 || true)
 [[ "${said}" == *WrongEnsemble* && "${said}" != *"from the pin file"* ]] || fail "${said}"
 expect 0 '"different_ensembles":true' controller show --dir real --json

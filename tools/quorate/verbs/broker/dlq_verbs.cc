@@ -67,8 +67,10 @@ absl::StatusOr<std::unique_ptr<LetterStore>> Open(const Context& context,
 // pin file, so no error of theirs may blame that file.
 absl::StatusOr<std::unique_ptr<LetterStore>> OpenStoreOnly(
     Context& context, const DlqOptions& options) {
-  if (options.queue.find('@') != std::string::npos)
+  if (options.queue.find('@') != std::string::npos) {
     context.options().pin_file.clear();
+    context.ForgetDestination();
+  }
   return Open(context, options);
 }
 
