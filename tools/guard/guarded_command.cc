@@ -192,7 +192,13 @@ void GuardedCommand::Stop(absl::Duration grace, bool after_ctrl_c,
              (process.ignores_sigint || process.ancestor_ignores_sigint);
     };
     // A wrapper around the real job may end long before that job does.
-    while ((!Poll() || send(0, hears)) && has_time()) absl::SleepFor(kStopPoll);
+    // A script in system() ignores SIGINT until a moment after its step's end.
+    constexpr int kQuietPolls = 10;
+    for (int quiet = 0; quiet < kQuietPolls && has_time();) {
+      quiet = !Poll() || send(0, hears) ? 0 : quiet + 1;
+      if (quiet > 0 && !send(0, may_have_missed_it)) break;
+      absl::SleepFor(kStopPoll);
+    }
     if (send(SIGTERM, may_have_missed_it)) start_ms = MonotonicMs();
   }
   for (bool waits = was_sent || after_ctrl_c; waits;) {
