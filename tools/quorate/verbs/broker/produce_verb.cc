@@ -426,7 +426,8 @@ void AddProduceVerb(CommandLine& line, Context& context) {
               "a tab")
       .Option("--partition", Number{&options->partition, 0, 999}, "N",
               "send all messages to this partition (default: by the key's "
-              "hash; without keys, whole batches go to the partitions in turn, "
+              "hash; without keys, whole batches, or with --id about 1,000 "
+              "lines, go to the partitions in turn, "
               "so pass --batch-bytes 1 to spread a few jobs over all workers)")
       .Option(
           "--id", &options->id, "TEXT",
