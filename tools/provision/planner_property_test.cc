@@ -111,6 +111,7 @@ class Operator {
       request.add_promote(id.value);
     }
     for (const MemberId id : step_.change.remove) request.add_remove(id.value);
+    request.set_allow_fewer(step_.change.allow_fewer);
     // Others may be quicker.
     if (may_be_killed) sim_.Advance(random_.Between(0, 40));
     const std::optional<v1::ChangeMembershipResponse> answer =

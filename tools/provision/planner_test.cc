@@ -68,6 +68,7 @@ class PlannerTest : public testing::Test {
       request.add_promote(id.value);
     }
     for (const MemberId id : step.change.remove) request.add_remove(id.value);
+    request.set_allow_fewer(step.change.allow_fewer);
     ASSERT_EQ(sim_->Change(request)->outcome(),
               coord::v1::ChangeMembershipResponse::OUTCOME_ACCEPTED);
     sim_->Advance(1'000);
@@ -312,6 +313,7 @@ TEST_F(PlannerTest, WaitsForAChangeThatIsUnderWay) {
   request.set_change_id(9);
   request.set_expected_version(1);
   request.add_remove(old);
+  request.set_allow_fewer(true);
   ASSERT_EQ(sim_->Change(request)->outcome(),
             coord::v1::ChangeMembershipResponse::OUTCOME_ACCEPTED);
   ASSERT_TRUE(sim_->configuration().IsJoint());

@@ -183,8 +183,8 @@ TEST(Playbook, StopsAtADeadVoterAndCanReplaceOrRemoveIt) {
 
 TEST(Playbook, AShortenedFileChangesNothingUnlessItIsAllowed) {
   OnManySites([](Site& site) {
-    Declaration declaration =
-        site.Declare(Sequence(1, 1 + site.random.Below(2)));
+    site.voters.resize(1 + site.random.Below(2));
+    Declaration declaration = site.Declare(site.voters);
     EXPECT_THAT(site.Apply(declaration).ToString(),
                 testing::HasSubstr("--allow-fewer"));
     ASSERT_THAT(site.sim.configuration().removed(), testing::IsEmpty());
