@@ -8,6 +8,7 @@ folder_library(
             "terminal_filter.cc",
         ],
     ],
+    exclude = glob(["first_process.*"]),
     level = 1,
     deps = [
         "//coord/base",
@@ -17,6 +18,12 @@ folder_library(
         "//coord/runtime/tls",
         "//coord/tree",
     ],
+)
+
+library(
+    name = "first_process",
+    srcs = ["first_process.cc"],
+    hdrs = ["first_process.h"],
 )
 
 PAGES = [

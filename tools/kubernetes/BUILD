@@ -35,6 +35,7 @@ program(
         "//coord/runtime/tls",
         "//third_party/grpc_compat:steady_waits",
         "//tools/common",
+        "//tools/common:first_process",
         "//tools/provision",
     ],
 )

@@ -18,6 +18,7 @@
 #include "tools/common/console.h"
 #include "tools/common/error_stream_lock.h"
 #include "tools/common/failure.h"
+#include "tools/common/first_process.h"
 #include "tools/common/interrupt.h"
 #include "tools/kubernetes/agent.h"
 #include "tools/kubernetes/api.h"
@@ -110,6 +111,7 @@ absl::Status Run(Console& console, const std::vector<std::string>& arguments) {
 
 int main(int argc, char** argv) {
   namespace tools = quorate::tools;
+  tools::ObeySignalsAsFirstProcess();
   absl::SetMutexDeadlockDetectionMode(absl::OnDeadlockCycle::kIgnore);
   quorate::DiscardGrpcLog();
   const tools::ErrorStreamLock err_lock(std::cerr);

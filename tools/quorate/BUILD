@@ -58,6 +58,7 @@ program(
         "//coord/version",
         "//third_party/grpc_compat:steady_waits",
         "//tools/common",
+        "//tools/common:first_process",
         "//tools/quorate/shell",
         "//tools/quorate/verbs",
     ],
