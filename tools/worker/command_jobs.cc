@@ -130,7 +130,9 @@ void CommandJobs::AwaitEnd(const Job& job) {
 bool CommandJobs::WasJobSignalled(bool is_worker_stopping) {
   if (is_worker_stopping)
     return !CanFindDescendants() || command_.WasSignalled();
-  return command_.WasSignalled() && !std::exchange(has_met_signal_, true);
+  const pid_t launcher = command_.launcher();
+  return command_.WasSignalled() &&
+         std::exchange(signalled_launcher_, launcher) != launcher;
 }
 
 absl::StatusOr<AttemptEnd> CommandJobs::Run(const Job& job) {

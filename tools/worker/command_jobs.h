@@ -71,7 +71,7 @@ class CommandJobs final : public JobHandler {
   GuardedCommand command_;
   const Interrupt* interrupt_ = nullptr;
   bool waits_for_queue_ = false;
-  bool has_met_signal_ = false;
+  pid_t signalled_launcher_ = 0;
   int64_t repeated_ = 0;
   // The offsets of each partition's latest such messages.
   std::map<int32_t, int64_t> last_repeated_;

@@ -308,20 +308,28 @@ class WorkerTest(unittest.TestCase):
                          ["1"] * 4)
 
     def test_a_job_that_is_signalled_before_its_worker_runs_again(self) -> None:
-        self.send(b"a\nb\n")
+        self.send(b"a\nb\nc\n")
+        # What a's repeat leaves behind gives b a new launcher, which c keeps.
         worker, _ = self.start(
-            "echo $(cat)$QUORATE_MESSAGE_ATTEMPT >> log; [ -e go ] && exit;"
-            "trap 'exit 0' TERM; : > go; : > ready;"
-            "while :; do sleep 0.05; done", "--until-end")
-        # A stopped worker cannot judge the job before all have their signal.
-        worker.send_signal(signal.SIGSTOP)
-        for pid in set(map(int, self.survivors())) - {worker.pid}:
-            with contextlib.suppress(ProcessLookupError):
-                os.kill(pid, signal.SIGTERM)
-        worker.send_signal(signal.SIGCONT)
+            "job=$(cat)$QUORATE_MESSAGE_ATTEMPT; echo $job >> log;"
+            "case $job in a2) sleep 600 & exit ;; b2 | c1) exit ;; esac;"
+            "trap 'exit 0' TERM; : > ready; while :; do sleep 0.05; done",
+            "--until-end")
+
+        def signal_all_but_the_worker() -> None:
+            # While it is stopped, it cannot judge the job too early.
+            worker.send_signal(signal.SIGSTOP)
+            for pid in set(map(int, self.survivors())) - {worker.pid}:
+                with contextlib.suppress(ProcessLookupError):
+                    os.kill(pid, signal.SIGTERM)
+            worker.send_signal(signal.SIGCONT)
+
+        signal_all_but_the_worker()
+        self.await_that("b starts", (self.folder / "ready").exists)
+        signal_all_but_the_worker()
         self.assertEqual(worker.wait(timeout=60), 0)
         self.assertEqual((self.folder / "log").read_text().split(),
-                         ["a1", "a2", "b1"])
+                         ["a1", "a2", "b1", "b2", "c1"])
 
     def test_giving_up_and_replaying_one_dead_letter(self) -> None:
         self.send(b"a\nb\nc\n")
