@@ -246,7 +246,8 @@ class CommandGuardTest(unittest.TestCase):
     def test_the_signal_that_ends_a_drain_does_not_end_that_wait(self) -> None:
         words = self.worker()
         self.start([*words, "--drain", "1h"],
-                   "echo $$ > pid; mv pid ready; sleep 10; echo first >> log",
+                   "echo $$ > pid; mv pid ready;"
+                   "until [ -e go ]; do sleep 0.05; done; echo first >> log",
                    *WITHOUT_PERMISSION)
         worker = parent_of(parent_of(parent_of(self.await_command())))
 
@@ -255,6 +256,8 @@ class CommandGuardTest(unittest.TestCase):
             return "no permission" in self.errors()
 
         self.await_that("it tries to stop the job", waits_after_a_signal)
+        self.assertIn("waiting until it ends", self.errors())
+        (self.folder / "go").touch()
         self.assertEqual(self.start(words, "echo second >> log").wait(60), 0)
         self.assertEqual(self.log(), ["first", "second"])
 
