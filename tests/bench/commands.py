@@ -77,7 +77,8 @@ def measure() -> None:
     for ours, theirs in PAIRS:
         rounds = [(time_ms(f"quorate {ours}"), time_ms(f"etcdctl {theirs}"))
                   for _ in range(ROUNDS)]
-        our_ms, their_ms = map(statistics.median, zip(*rounds))
+        our_ms = statistics.median(pair[0] for pair in rounds)
+        their_ms = statistics.median(pair[1] for pair in rounds)
         print(f"| `{ours}` | {our_ms:.0f} | {their_ms:.0f} |"
               f" {our_ms / their_ms:.2f} |", flush=True)
 
