@@ -54,7 +54,7 @@ expect 1 "already a voter; nothing is left to do" member promote 8
 
 echo "a member is removed through its own address"
 for id in 8 6; do
-  expect 0 "done" member remove "${id}" --retry-for 2m --endpoints "$(address_of "${id}")"
+  expect 0 "done" member remove "${id}" --allow-fewer --retry-for 2m --endpoints "$(address_of "${id}")"
   await 0 "" member transfer "$((id - 2))"
 done
 await 1 "already removed; nothing is left to do" member remove 6
