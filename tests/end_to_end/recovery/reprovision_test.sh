@@ -75,7 +75,7 @@ expect 4 "rule 3*exists already" init --endpoints 127.0.0.4:7400
 expect 4 "must not found another" init --endpoints "127.0.0.4:7400,${first}"
 
 echo "a removed member rejoins"
-expect 0 "done" member remove 3 --retry-for 60s
+expect 0 "done" member remove 3 --allow-fewer --retry-for 60s
 await_text m3.log "joining under a new id"
 await 0 "precious" get /config --endpoints 127.0.0.3:7400
 expect 0 "learners {$(id_at 3)}" member list
