@@ -1,16 +1,21 @@
 // health
 
 #include <cstdint>
+#include <future>
 
 #include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "coord/base/status_macros.h"
+#include "coord/client/admin.h"
 #include "coord/client/ensemble_census.h"
 #include "coord/client/error.h"
 #include "coord/client/types.h"
 #include "coord/runtime/command_line.h"
+#include "coord/runtime/thread_limit.h"
+#include "proto/coord/v1/admin.pb.h"
 #include "tools/common/text.h"
 #include "tools/quorate/context.h"
 #include "tools/quorate/verbs/member/membership_check.h"
@@ -23,14 +28,29 @@ namespace {
 // For a monitor, or where clients must log in on the ZooKeeper port. A leader
 // without a quorum steps down within an election timeout.
 absl::Status RunWithoutZnodes(Context& context, absl::Time started) {
-  RETURN_IF_ERROR(CheckLeaderReportsWrites(context));
+  ASSIGN_OR_RETURN(const auto all, CheckLeaderReportsWrites(context));
   const int64_t took_ms = absl::ToInt64Milliseconds(absl::Now() - started);
-  RETURN_IF_ERROR(CheckMembership(context));
+  ASSIGN_OR_RETURN(const auto statuses, SurveyMembers(context, all));
+  RETURN_IF_ERROR(CheckMembership(all, statuses, context.console()));
   context.console().Print(
       {{"healthy", true}, {"took_ms", took_ms}, {"write_tried", false}},
       absl::StrCat("healthy: the leader answered in ", FormatAge(took_ms),
                    "; no write was tried, because you may not use znodes"));
   return absl::OkStatus();
+}
+
+absl::Status CheckWriteAndMembers(Context& context) {
+  ASSIGN_OR_RETURN(client::AdminClient * admin, context.Admin());
+  // A client without a role may not list the members, but it may write.
+  const auto all = admin->Members().value_or(coord::v1::MembersResponse());
+  RETURN_IF_ERROR(CheckReportedRoom(all, context.console()));
+  // The write waits for the disks, so the members are asked meanwhile.
+  std::future<absl::Status> stored = std::async(
+      kOnThreadIfPossible, [admin] { return CheckWriteIsStored(*admin); });
+  const absl::StatusOr<StatusByAddress> statuses = SurveyMembers(context, all);
+  RETURN_IF_ERROR(stored.get());
+  RETURN_IF_ERROR(statuses.status());
+  return CheckMembership(all, *statuses, context.console());
 }
 
 // A member's own opinion may be out of date. A sync succeeds only after a
@@ -43,11 +63,10 @@ absl::Status Run(Context& context) {
     return RunWithoutZnodes(context, started);
   // That check describes each ensemble, so that an operator can choose.
   if (client::IsError(synced, client::kSeveralEnsembles))
-    RETURN_IF_ERROR(CheckMembership(context));
+    RETURN_IF_ERROR(SurveyMembers(context, /*all=*/{}).status());
   RETURN_IF_ERROR(synced);
   const int64_t took_ms = absl::ToInt64Milliseconds(absl::Now() - started);
-  RETURN_IF_ERROR(CheckWritesAreStored(context));
-  RETURN_IF_ERROR(CheckMembership(context));
+  RETURN_IF_ERROR(CheckWriteAndMembers(context));
   context.console().Print(
       {{"healthy", true}, {"took_ms", took_ms}},
       absl::StrCat("healthy: a quorum answered in ", FormatAge(took_ms)));

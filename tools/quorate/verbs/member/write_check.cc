@@ -52,6 +52,8 @@ absl::Status CheckTreeSize(const coord::v1::MembersResponse& all,
   return absl::OkStatus();
 }
 
+}  // namespace
+
 absl::Status CheckReportedRoom(const coord::v1::MembersResponse& all,
                                const Console& console) {
   if (all.from_leader() && all.disk_full()) {
@@ -66,34 +68,30 @@ absl::Status CheckReportedRoom(const coord::v1::MembersResponse& all,
   return CheckTreeSize(all, console);
 }
 
-}  // namespace
-
-absl::Status CheckLeaderReportsWrites(Context& context) {
+absl::StatusOr<coord::v1::MembersResponse> CheckLeaderReportsWrites(
+    Context& context) {
   ASSIGN_OR_RETURN(client::AdminClient * admin, context.Admin());
   const absl::Time deadline = absl::Now() + context.timeout();
   while (true) {
-    ASSIGN_OR_RETURN(const coord::v1::MembersResponse all, admin->Members());
+    ASSIGN_OR_RETURN(coord::v1::MembersResponse all, admin->Members());
     absl::Status verdict =
         TimeoutError("no leader answers; see quorate status");
     if (all.from_leader()) {
       // A voter may lag for a moment, but a full disk needs an operator.
       verdict = CheckFitQuorum(all);
-      if (verdict.ok() || all.disk_full())
-        return CheckReportedRoom(all, context.console());
+      if (verdict.ok() || all.disk_full()) {
+        RETURN_IF_ERROR(CheckReportedRoom(all, context.console()));
+        return all;
+      }
     }
     if (absl::Now() >= deadline) return verdict;
     RETURN_IF_ERROR(SleepUnlessCancelled(absl::Milliseconds(100)));
   }
 }
 
-absl::Status CheckWritesAreStored(Context& context) {
-  ASSIGN_OR_RETURN(client::AdminClient * admin, context.Admin());
-  // A client without a role may not list the members, but it may write.
-  RETURN_IF_ERROR(
-      CheckReportedRoom(admin->Members().value_or(coord::v1::MembersResponse()),
-                        context.console()));
+absl::Status CheckWriteIsStored(client::AdminClient& admin) {
   // A check changes nothing, and even its refusal goes through the log.
-  const absl::Status stored = admin->Write(client::Check{"/"}).status();
+  const absl::Status stored = admin.Write(client::Check{"/"}).status();
   if (stored.ok() || client::IsError(stored, "NoAuth")) return absl::OkStatus();
   return WithHint(
       TimeoutError(absl::StrCat(

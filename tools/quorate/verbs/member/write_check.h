@@ -4,18 +4,28 @@
 #define QUORATE_TOOLS_QUORATE_VERBS_MEMBER_WRITE_CHECK_H_
 
 #include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "coord/client/admin.h"
+#include "proto/coord/v1/admin.pb.h"
+#include "tools/common/console.h"
 #include "tools/quorate/context.h"
 
 namespace quorate::tools {
 
-// Returns an error, with advice, if full or hung disks stop all writes, or if
-// the tree is full. It warns of a tree that is nearly full. It sends one
-// write that changes nothing, because only that proves that the disks work.
-absl::Status CheckWritesAreStored(Context& context);
+// Returns an error, with advice, if `all` reports that the leader's disk or the
+// tree is full. It warns of a tree that is nearly full.
+absl::Status CheckReportedRoom(const coord::v1::MembersResponse& all,
+                               const Console& console);
 
-// The part of that which needs no write, for a caller that may not use znodes.
-// It waits until a leader reports a quorum of fit voters, or returns Timeout.
-absl::Status CheckLeaderReportsWrites(Context& context);
+// Sends one write that changes nothing, because only that proves that the disks
+// work. Returns an error, with advice, if no quorum stores it.
+absl::Status CheckWriteIsStored(client::AdminClient& admin);
+
+// For a caller that may not use znodes. It waits until a leader reports a
+// quorum of fit voters, or returns Timeout. Returns that report if it shows
+// room.
+absl::StatusOr<coord::v1::MembersResponse> CheckLeaderReportsWrites(
+    Context& context);
 
 }  // namespace quorate::tools
 
