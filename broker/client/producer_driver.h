@@ -19,6 +19,7 @@
 #include <thread>
 #include <vector>
 
+#include "absl/container/btree_map.h"
 #include "absl/status/status.h"
 #include "broker/client/cluster.h"
 #include "broker/client/producer.h"
@@ -60,7 +61,7 @@ class ProducerDriver {
 
   mutable std::mutex mutex_;
   ProducerCore core_;
-  std::map<uint64_t, Producer::Callback> callbacks_;
+  absl::btree_map<uint64_t, Producer::Callback> callbacks_;
   std::map<uint64_t, std::unique_ptr<Call>> calls_;  // that are under way
   std::vector<Burial> to_bury_;
   ProducerStats stats_;
