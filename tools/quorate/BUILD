@@ -35,7 +35,8 @@ library(
     ],
 )
 
-# Loading gRPC's shared libraries would take longer than most commands do.
+# Loading gRPC's shared libraries would take longer than most commands do. It
+# uses the C library's malloc, because tcmalloc takes 4 ms to start.
 program(
     name = "quorate",
     srcs = ["main.cc"],
@@ -44,12 +45,8 @@ program(
     additional_linker_inputs = [
         "//third_party:archives",
         "//third_party:static_link_options",
-        "@mimalloc//:mimalloc_is_installed",
     ],
-    linkopts = [
-        "-lmimalloc",
-        "-Wl,@$(location //third_party:static_link_options)",
-    ],
+    linkopts = ["-Wl,@$(location //third_party:static_link_options)"],
     deps = [
         ":context",
         "//coord/base",
