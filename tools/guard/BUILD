@@ -1,4 +1,4 @@
-load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
+load("//tools/build_rules:defs.bzl", "folder_library")
 
 folder_library(
     name = "guard",
@@ -8,10 +8,4 @@ folder_library(
         "//coord/runtime:file_system",
         "//tools/common",
     ],
-)
-
-folder_tests(
-    # It forks, and replaces vfork().
-    separate = ["guarded_command_test.cc"],
-    deps = [":guard"],
 )

@@ -3,6 +3,7 @@
 import contextlib
 import fcntl
 import os
+import platform
 import pty
 import signal
 import subprocess
@@ -205,6 +206,13 @@ class CommandGuardTest(unittest.TestCase):
         script = "exec setsid sh -c 'echo ran >> log; exit 1'"
         self.assertEqual(self.start(self.worker(), script).wait(60), 0)
         self.assertEqual(self.log(), ["ran", "ran"])
+
+    def test_jobs_run_under_an_emulator(self) -> None:
+        # Under QEMU, vfork() does not wait for the child.
+        worker = self.start(self.worker("a\n" * 200), "echo ran >> log",
+                            f"qemu-{platform.machine()}")
+        self.assertEqual(worker.wait(120), 0, self.errors())
+        self.assertEqual(self.log(), ["ran"] * 200)
 
     def test_a_command_dies_with_quorate_even_without_proc(self) -> None:
         quorate = subprocess.Popen(
