@@ -641,5 +641,18 @@ TEST_F(OnePartitionTest, AnAnswerWithoutRecordsCanEndAPoll) {
   EXPECT_EQ((*consumer)->Positions().at({"t", 0}), 0);
 }
 
+TEST_F(OnePartitionTest, PollsThatAnswersEndDoNotDelayTheFirstCommit) {
+  ConsumerOptions options = Options(cluster_, "g");
+  options.wakes_on_answers = true;
+  options.auto_commit_ms = 600'000;
+  auto consumer = Consumer::Create(options);
+  ASSERT_TRUE((*consumer)->Assign({{{"t", 0}, 0}}).ok());
+  ASSERT_TRUE((*consumer)->Poll(600'000)->empty());
+  Produce(cluster_, 0, 1);
+  ASSERT_EQ(Read(**consumer, 1).size(), 1u);
+  ASSERT_TRUE((*consumer)->Poll(0)->empty());
+  EXPECT_EQ(cluster_.CommittedOffset("g", {"t", 0}), 1);
+}
+
 }  // namespace
 }  // namespace quorate::broker
