@@ -308,6 +308,16 @@ for command in "produce last --dlq-topic" "dlq list --queue" "dlq replay --queue
   QUORATE_DIR='' expect 0 "" ${command} dead --brokers "${broker}"
 done
 
+# Commands work with little address space. gRPC starts threads for each core.
+limited() (
+  ulimit -S -s 8192 -v $((300000 + 20000 * $(getconf _NPROCESSORS_CONF)))
+  timeout --signal=KILL 60 "${QUORATE}" "$@" 2>&1
+)
+expect 0 "" topic create limited
+seq 30000 | limited produce limited > /dev/null
+equal 30000 "$(limited consume limited --until-end | wc -l)" "under ulimit -v"
+equal ran "$(limited lock /limited -- echo ran)" "a lock under ulimit -v"
+
 # Nobody waits for ever for a leader that is dead, or for a quorum.
 expect 0 "" topic create alone --replication-factor 1
 leader=$(quorate topic describe alone --json |
