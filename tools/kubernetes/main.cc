@@ -15,6 +15,7 @@
 #include "coord/runtime/command_line.h"
 #include "coord/runtime/grpc/log.h"
 #include "coord/runtime/tls/files.h"
+#include "coord/runtime/tls/flags.h"
 #include "tools/common/console.h"
 #include "tools/common/error_stream_lock.h"
 #include "tools/common/failure.h"
@@ -92,10 +93,8 @@ absl::Status Run(Console& console, const std::vector<std::string>& arguments) {
       .Option("--from-snapshot", &options.snapshot, "FILE",
               "the snapshot from which prepare creates the ensemble")
       .Option("--timeout", &options.timeout, "TIME", "how long leave waits")
-      .Option("--tls-cert", &options.tls.cert, "FILE", "the certificate")
-      .Option("--tls-key", &options.tls.key, "FILE", "its private key")
-      .Option("--tls-ca", &options.tls.ca, "FILE", "the CA to trust")
       .Flag("--json", &console.json, "print results and errors as JSON");
+  AddTlsFlags(line.global(), options.tls);
   RETURN_IF_ERROR(line.Parse(arguments).status());
   if (!line.help().empty()) {
     console.out << line.help();

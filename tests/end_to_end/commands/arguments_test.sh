@@ -102,6 +102,15 @@ equal $'\e[8m' "$(quorate get /hidden)" "data in a pipe"
 equal $'\\x1b[8m\r' "$(python3 -c 'import pty, sys; pty.spawn(sys.argv[1:])' \
   "${QUORATE}" get /hidden < /dev/null)" "data on a terminal"
 
+# --- The program of the chart's pods gets every setting of TLS -----------------
+mkdir "${SCRATCH}/pod"
+cp "${QUORATE}" "${SCRATCH}/pod/quorate"
+ln -s /bin/echo "${SCRATCH}/pod/quorate-pod"
+QUORATE="${SCRATCH}/pod/quorate" QUORATE_DIR='' QUORATE_TLS_CERT=c QUORATE_TLS_KEY=k \
+  QUORATE_TLS_CA=a QUORATE_TLS_ROLES=member=any \
+  expect 0 "--tls-cert=c --tls-key=k --tls-ca=a --tls-roles=member=any" \
+  container agent zk-0.zk-members.default.svc:7400
+
 # --- A refused member -----------------------------------------------------------
 expect 0 "" member limits --set max_learners=1 --set dead_ms=1m --retry-for 1m
 expect 0 "member 2 runs" cluster add

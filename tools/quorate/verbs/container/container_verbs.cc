@@ -97,7 +97,8 @@ absl::Status ExecutePodProgram(const Context& context,
            absl::ToInt64Milliseconds(context.timeout(absl::Minutes(5))), "ms")},
       {"--tls-cert", tls.cert},
       {"--tls-key", tls.key},
-      {"--tls-ca", tls.ca}};
+      {"--tls-ca", tls.ca},
+      {"--tls-roles", tls.roles}};
   std::vector<std::string> words = {*program};
   for (const auto& [name, value] : options) {
     if (!value.empty()) words.push_back(absl::StrCat(name, "=", value));
