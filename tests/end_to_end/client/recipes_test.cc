@@ -148,6 +148,17 @@ TEST_F(RecipesTest, AWaiterIsWokenOnlyByTheOneBeforeIt) {
     third_holds = true;
   });
   AwaitChildren(*session_, "/locks/c", 3);
+  // Its znode shows before the waiter has read the line and set its watch, and
+  // Close() would cancel those requests. Callbacks come in order, so each round
+  // trip lets one of its three steps finish.
+  for (int step = 0; step < 3; ++step) {
+    absl::Notification answered;
+    middle->AsyncRead(Exists{"/"}, Consistency::kLinearizable,
+                      [&](const absl::StatusOr<ReadResult>& /*answer*/) {
+                        answered.Notify();
+                      });
+    answered.WaitForNotification();
+  }
   // The one in the middle goes: the third waits for the first now.
   EXPECT_TRUE(middle->Close().ok());
   second.join();
