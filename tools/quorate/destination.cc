@@ -200,6 +200,7 @@ std::string DestinationOptions::Flags() const {
   add("--tls-cert", tls.cert);
   add("--tls-key", tls.key);
   add("--tls-ca", tls.ca);
+  add("--tls-roles", tls.roles);
   return flags;
 }
 

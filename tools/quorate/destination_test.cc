@@ -92,6 +92,8 @@ TEST_F(DestinationTest, OnlyFlagsAreRepeated) {
   given_.endpoints = {"a:1", "b:1"};
   given_.pin_file = "my pin";
   EXPECT_EQ(given_.Flags(), " --endpoints a:1,b:1 --pin-file 'my pin'");
+  const DestinationOptions secure = {.tls = {.ca = "c", .roles = "member=any"}};
+  EXPECT_EQ(secure.Flags(), " --tls-ca c --tls-roles member=any");
 }
 
 TEST_F(DestinationTest, TheDefaultIsUsedOnlyIfNothingIsSet) {
