@@ -601,18 +601,12 @@ std::string UnknownWordIn(const absl::Status& status) {
 
 absl::Status CommandLine::Explain(int code, const std::string& what) const {
   // CLI11 skips a mistyped first word, and may find a command in a later one.
-  const std::vector<std::string> skipped = app_->remaining(false);
+  const std::optional<std::string> first = FirstWord(arguments_);
   const bool is_mistyped =
-      !skipped.empty() && !skipped.front().starts_with('-') &&
-      std::ranges::find(arguments_, Unshield(skipped.front())) <
-          std::ranges::find_if(
-              arguments_,
-              [&](const std::string& word) {
-                return std::ranges::any_of(app_->get_subcommands(),
-                                           [&](const CLI::App* given) {
-                                             return given->check_name(word);
-                                           });
-              });
+      first &&
+      std::ranges::none_of(app_->get_subcommands(), [&](const CLI::App* given) {
+        return given->check_name(*first);
+      });
   const CLI::App& verb = is_mistyped ? *app_ : Reached(*app_);
   const std::vector<std::string> names = NamesOf(verb);
   const std::string help = absl::StrCat("; see ", FullName(verb), " --help");
@@ -648,6 +642,19 @@ absl::Status CommandLine::Explain(int code, const std::string& what) const {
   }
   return absl::InvalidArgumentError(absl::StrCat(
       FullName(verb), ": ", absl::StripAsciiWhitespace(what), help));
+}
+
+std::optional<std::string> CommandLine::FirstWord(
+    const std::vector<std::string>& arguments) const {
+  bool is_value = false;
+  for (const std::string& word : arguments) {
+    if (std::exchange(is_value, false)) continue;
+    if (!word.starts_with('-')) return word;
+    if (FindOption(app_.get(), word.substr(0, word.find('='))) == nullptr)
+      break;
+    is_value = TakesValue(app_.get(), word);
+  }
+  return std::nullopt;
 }
 
 std::vector<std::string> CommandLine::VerbNames(

@@ -140,6 +140,11 @@ class CommandLine {
   // One for each option that the last Parse() took out of a ForeignCommand().
   std::vector<std::string> warnings() const;
 
+  // Returns the word of `arguments` that follows the global options, where a
+  // verb is expected. There is none if an unknown option comes first.
+  std::optional<std::string> FirstWord(
+      const std::vector<std::string>& arguments) const;
+
   // Names of the verbs below `group`, such as {} or {"member"}, in the order in
   // which they were added; empty if there is no such group.
   std::vector<std::string> VerbNames(

@@ -306,6 +306,26 @@ TEST(CommandLineWordsTest, BlamesAMistypedFirstWord) {
       HasSubstr("unexpected argument \"topics\""));
 }
 
+TEST(CommandLineWordsTest, TheFirstWordFollowsTheGlobalOptions) {
+  CommandLine line("tool", "");
+  std::string text;
+  bool json = false;
+  line.global().Option("--dir", &text, "DIR", "").Flag("--json", &json, "");
+  line.AddVerb("get", "").Positional("PATH", &text, "");
+  EXPECT_EQ(line.FirstWord({"get", "ls"}), "get");
+  EXPECT_EQ(line.FirstWord({"--json", "-h", "gte"}), "gte");
+  EXPECT_EQ(line.FirstWord({"--dir", "ls", "get"}), "get");
+  EXPECT_EQ(line.FirstWord({"--dir=ls", "get"}), "get");
+  EXPECT_EQ(line.FirstWord({"--dir", "get"}), std::nullopt);
+  EXPECT_EQ(line.FirstWord({"--other", "get"}), std::nullopt);
+  EXPECT_EQ(line.FirstWord({"--", "get"}), std::nullopt);
+  // An option's value is not taken for a mistyped command.
+  EXPECT_THAT(
+      std::string(
+          line.Parse({"--dir", "x", "get", "/a", "x"}).status().message()),
+      HasSubstr("unexpected argument \"x\""));
+}
+
 TEST(CommandLineWordsTest, WarnsOfOptionsThatItTakesFromAForeignCommand) {
   const auto warnings = [](const std::vector<std::string>& arguments) {
     CommandLine line("tool", "");

@@ -1,7 +1,10 @@
+#include <optional>
 #include <string>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
 #include "coord/base/status_macros.h"
 #include "coord/client/auth_file.h"
 #include "coord/runtime/command_line.h"
@@ -14,6 +17,53 @@
 #include "tools/quorate/verbs/zookeeper/zookeeper_verbs.h"
 
 namespace quorate::tools {
+namespace {
+
+struct VerbGroup {
+  const char* names;  // of the verbs that need no other group, between spaces
+  void (*add)(CommandLine& line, Context& context);
+};
+
+constexpr VerbGroup kVerbGroups[] = {
+    {"create get set put delete del rm deleteall stat sync", AddTreeVerbs},
+    {"ls", AddListVerb},
+    {"du", AddDuVerb},
+    {"multi", AddMultiVerb},
+    {"watch", AddWatchVerb},
+    {"export", AddExportVerb},
+    {"import", AddImportVerb},
+    {"undo", AddUndoVerb},
+    {"lock elect", AddLockVerbs},
+    {"acl", AddAclVerbs},
+    {"quota", AddQuotaVerbs},
+    {"who session dump", AddSessionVerbs},
+    {"init", AddInitVerb},
+    {"status", AddStatusVerb},
+    {"health", AddHealthVerb},
+    {"member", AddMemberVerbs},
+    {"snapshot", AddSnapshotVerbs},
+    {"zookeeper", AddZooKeeperVerbs},
+    {"rescue", AddRescueVerb},
+    {"retire", AddRetireVerb},
+    {"data", AddDataVerbs},
+    {"wal", AddWalVerbs},
+    {"cluster", AddClusterVerbs},
+    {"cert", AddCertVerbs},
+    {"container", AddContainerVerbs},
+    {"topic", AddTopicVerbs},
+    {"produce", AddProduceVerb},
+    {"consume", AddConsumeVerb},
+    {"process", AddProcessVerb},
+    {"dlq", AddDlqVerbs},
+    {"group", AddGroupVerbs},
+    {"broker controller", AddBrokerVerbs},
+    {"bench", AddBenchVerb},
+    {"drill", AddDrillVerb},
+    // The help describes all the other verbs.
+    {"", AddHelpVerbs},
+};
+
+}  // namespace
 
 void AddGlobalOptions(CommandLine& line, Context& context) {
   GlobalOptions& options = context.options();
@@ -62,41 +112,19 @@ absl::Status ReadAuthOptions(Context& context) {
 }
 
 void AddAllVerbs(CommandLine& line, Context& context) {
-  AddTreeVerbs(line, context);
-  AddListVerb(line, context);
-  AddDuVerb(line, context);
-  AddMultiVerb(line, context);
-  AddWatchVerb(line, context);
-  AddExportVerb(line, context);
-  AddImportVerb(line, context);
-  AddUndoVerb(line, context);
-  AddLockVerbs(line, context);
-  AddAclVerbs(line, context);
-  AddQuotaVerbs(line, context);
-  AddSessionVerbs(line, context);
-  AddInitVerb(line, context);
-  AddStatusVerb(line, context);
-  AddHealthVerb(line, context);
-  AddMemberVerbs(line, context);
-  AddSnapshotVerbs(line, context);
-  AddZooKeeperVerbs(line, context);
-  AddRescueVerb(line, context);
-  AddRetireVerb(line, context);
-  AddDataVerbs(line, context);
-  AddWalVerbs(line, context);
-  AddClusterVerbs(line, context);
-  AddCertVerbs(line, context);
-  AddContainerVerbs(line, context);
-  AddTopicVerbs(line, context);
-  AddProduceVerb(line, context);
-  AddConsumeVerb(line, context);
-  AddProcessVerb(line, context);
-  AddDlqVerbs(line, context);
-  AddGroupVerbs(line, context);
-  AddBrokerVerbs(line, context);
-  AddBenchVerb(line, context);
-  AddDrillVerb(line, context);
-  AddHelpVerbs(line, context);
+  for (const VerbGroup& group : kVerbGroups) group.add(line, context);
+}
+
+void AddVerbsFor(const std::vector<std::string>& arguments, CommandLine& line,
+                 Context& context) {
+  const std::optional<std::string> word = line.FirstWord(arguments);
+  for (const VerbGroup& group : kVerbGroups) {
+    for (const auto name :
+         absl::StrSplit(group.names, ' ', absl::SkipEmpty())) {
+      if (word == std::string(name)) return group.add(line, context);
+    }
+  }
+  AddAllVerbs(line, context);
 }
 
 }  // namespace quorate::tools

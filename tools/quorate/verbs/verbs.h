@@ -5,6 +5,9 @@
 #ifndef QUORATE_TOOLS_QUORATE_VERBS_VERBS_H_
 #define QUORATE_TOOLS_QUORATE_VERBS_VERBS_H_
 
+#include <string>
+#include <vector>
+
 #include "absl/status/status.h"
 #include "coord/runtime/command_line.h"
 #include "tools/quorate/context.h"
@@ -60,6 +63,11 @@ void AddFromLogVerb(Verb& group, Context& context);
 
 // All of the above, in the order of the help.
 void AddAllVerbs(CommandLine& line, Context& context);
+
+// Adds only the verbs that the parsing of `arguments` needs, because adding all
+// takes longer than a request. Call AddGlobalOptions() first.
+void AddVerbsFor(const std::vector<std::string>& arguments, CommandLine& line,
+                 Context& context);
 
 // Options that may stand before or behind any verb, stored in
 // context.options(). In a shell only those that can differ from line to line.
