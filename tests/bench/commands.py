@@ -23,6 +23,7 @@ PAIRS = [
     ("set /k w", "put /k w"),
     ("ls /", "get / --prefix --keys-only"),
     ("status", "endpoint status"),
+    ("health", "endpoint health"),
     ("member list", "member list"),
     ("lock /l -- true", "lock /l true"),
     ("produce t --file line", "put /k w"),
