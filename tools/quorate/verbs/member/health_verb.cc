@@ -41,7 +41,7 @@ absl::Status RunWithoutZnodes(Context& context, absl::Time started) {
 
 absl::Status CheckWriteAndMembers(Context& context) {
   ASSIGN_OR_RETURN(client::AdminClient * admin, context.Admin());
-  // A client without a role may not list the members, but it may write.
+  // If the members cannot be listed, the write alone decides.
   const auto all = admin->Members().value_or(coord::v1::MembersResponse());
   RETURN_IF_ERROR(CheckReportedRoom(all, context.console()));
   // The write waits for the disks, so the members are asked meanwhile.
