@@ -15,11 +15,12 @@ from pathlib import Path
 
 QUORATE = os.environ["QUORATE"]
 # `hide NAME` starts an orphan with its own session and environment, which
-# locks the file NAME for as long as it lives.
+# locks the file NAME for as long as it lives. It returns only once that session
+# exists. Until then, the terminal's SIGHUP at quorate's exit would end it.
 PRELUDE = """
 hide() (
   exec 9> "$1"; flock 9
-  setsid env -i sleep 600 > /dev/null 2>&1 &
+  setsid sh -c 'env -i sleep 600 > /dev/null 2>&1 &'
 )
 is_alive() { ! flock --nonblock "$1" true; }
 """
