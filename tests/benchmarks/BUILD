@@ -32,9 +32,10 @@ program(
 )
 
 # Runs one iteration of each. A benchmark checks that its work succeeds.
+# That can take over a minute on a slow machine, beside other tests.
 sh_test(
     name = "once_test",
-    size = "small",
+    size = "medium",
     srcs = [":benchmarks"],
     args = ["--benchmark_min_time=0"],
 )
