@@ -36,6 +36,7 @@ program(
 )
 
 folder_tests(
+    size = "large",
     deps = [
         ":member",
         "//tests/support",
