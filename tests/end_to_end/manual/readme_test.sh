@@ -72,6 +72,21 @@ with_real_addresses() {
   printf '%s\n' "${rest}"
 }
 
+# repeat_until_fit COMMAND: on a slow machine, the learner is not yet admitted or
+# caught up when a command asks for its promotion, and an earlier rule than 13
+# refuses. This repeats the part after the last "&&" until another rule answers,
+# and sets the caller's status.
+repeat_until_fit() {
+  local deadline=$((SECONDS + 60)) last
+  last=$(< "${output}")
+  while [[ "${last}" =~ Refused:\ rule\ (7|8|12)\  ]] && ((SECONDS < deadline)); do
+    sleep 0.2
+    status=0
+    last=$(eval "${1##*&&}" 2>&1 < /dev/null) || status=$?
+    echo "${last}" >> "${output}"
+  done
+}
+
 # check COMMAND [LINE...]: runs one command of the README in this shell.
 check() {
   local command status=0 expected_status=0 line found
@@ -79,6 +94,7 @@ check() {
   shift
   echo "\$ ${command}"
   eval "${command}" > "${output}" 2>&1 < /dev/null || status=$?
+  [[ "$*" != *'Refused: rule 13 '* ]] || repeat_until_fit "${command}"
   cat "${output}"
   case "$*" in
     *'quorate: Refused'*) expected_status=4 ;;
