@@ -85,9 +85,9 @@ class ReleaseTest(unittest.TestCase):
     def kubectl(self, words, stdin=None):
         return run(f"kubectl --namespace {self.namespace} {words}", stdin)
 
-    def helm(self, words, user="tenant"):
+    def helm(self, words):
         return run(
-            f"helm --namespace {self.namespace} --kube-token {user} {words}",
+            f"helm --namespace {self.namespace} --kube-token tenant {words}",
             json.dumps(self.values))
 
     def get(self, what):
@@ -280,10 +280,7 @@ class HelmTest(ReleaseTest):
         run(f"quorate snapshot inspect {max(backups.glob('*.snap'))}")
 
     def test_a_dependency_imports_zookeeper_and_keeps_voters_apart(self):
-        run(f"""mkdir -p parent/charts; cp {CHART} parent/charts
-            echo '{{apiVersion: v2, name: parent, version: 1.0.0}}' \\
-              > parent/Chart.yaml""")
-        self.name, self.chart = "zk-quorate", "parent"
+        self.name, self.chart = "zk-quorate", parent_chart()
         self.values = {"quorate": VALUES | {
             "image": {"repository": "quorate"},
             "fromSnapshot": "/data/first.snap",
@@ -388,18 +385,19 @@ class HelmTest(ReleaseTest):
         self.assertEqual(sources_for(2181), ["all"])
         self.assertNotIn("all", sources_for(7400))
 
-    def test_members_of_0_3_0_must_stop_before_an_upgrade(self):
+    def test_a_dependency_from_0_3_0_keeps_its_volumes(self):
         self.deploy()
         self.await_voters(3)
         self.quorate("create /kept precious")
         # The chart recognises that release by this annotation.
         self.kubectl("annotate statefulset zk quorate/prepared=true")
-        upgrade = f"upgrade zk {CHART} --reuse-values --force-conflicts"
-        with self.assertRaisesRegex(RuntimeError, "--replicas=0"):
-            self.helm(upgrade, "admin")
-        self.kubectl("scale statefulset zk --replicas=0")
-        self.await_no_pods()
-        self.helm(upgrade, "admin")
+        self.chart, self.values = parent_chart(), {"quorate": VALUES}
+        self.deploy()
+        # An upgrade from the real 0.3.0 removes it.
+        self.kubectl("annotate statefulset zk quorate/prepared-")
+        self.deploy()
+        self.assertEqual(["zk"], [each["metadata"]["name"] for each in
+                                  self.get("statefulsets")["items"]])
         self.await_voters(3)
         self.assertIn("precious", self.quorate("get /kept"))
 
@@ -435,6 +433,14 @@ def import_from_zookeeper():
     run(f"kill {server}")
     run("quorate snapshot from-zookeeper zookeeper imported.snap")
     return "imported.snap"
+
+
+def parent_chart():
+    """Returns a chart that has ours as a dependency."""
+    run(f"""mkdir -p parent/charts; cp {CHART} parent/charts
+        echo '{{apiVersion: v2, name: parent, version: 1.0.0}}' \\
+          > parent/Chart.yaml""")
+    return "parent"
 
 
 def chart_of(release):

@@ -7,9 +7,8 @@ imagePullSecrets: []
 # The number of members. All of them vote. Three survive the loss of one, and
 # five the loss of two. Zero stops the ensemble and keeps its data.
 replicas: 3
-# Whether members may share a node, whose loss then takes several votes. The
-# default is false, except for members of release 0.3.0 that share one already.
-shareNodes:
+# Whether members may share a node, whose loss then takes several votes.
+shareNodes: false
 
 storage:
   size: 10Gi
@@ -53,9 +52,8 @@ stopWaitSeconds: 300
 service:
   type: ClusterIP
   annotations: {}
-  # Whether it also has port 7400, which serves gRPC clients and operators. The
-  # default is false, except in a release that was upgraded from 0.3.0.
-  grpc:
+  # Whether it also has port 7400, which serves gRPC clients and operators.
+  grpc: false
 
 # Lets only the release's own pods reach port 7400, where a caller without TLS
 # can copy all data, and only its namespace reach the clients' ports. Metrics and

@@ -3,13 +3,14 @@
 than the installed chart, so the templates must accept their absence.
 */}}
 
-{{/* The StatefulSet's annotations as JSON, if release 0.3.0 once installed it. */}}
+{{/*
+"true" if release 0.3.0 once installed the StatefulSet. It gave a subchart the
+release's name, and under another name the members would get empty volumes.
+*/}}
 {{- define "quorate.upgraded" -}}
 {{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name -}}
 {{- $annotations := dig "metadata" "annotations" dict $set -}}
-{{- if or (hasKey $annotations "quorate/prepared") (hasKey $annotations "quorate/upgraded-from") -}}
-{{ toJson $annotations }}
-{{- end -}}
+{{- if or (hasKey $annotations "quorate/prepared") (hasKey $annotations "quorate/upgraded-from") }}true{{ end -}}
 {{- end }}
 
 {{- define "quorate.name" -}}
@@ -140,27 +141,11 @@ env:
 volumeMounts: {{- include "quorate.mounts" (list . "operator-tls") | nindent 2 }}
 {{- end }}
 
-{{/* "true" if the pods of an upgraded release could not all be placed apart. */}}
-{{- define "quorate.inheritsSharedNodes" -}}
-{{- $upgraded := include "quorate.upgraded" . | default "{}" | fromJson -}}
-{{- if hasKey $upgraded "quorate/prepared" -}}
-  {{- $nodes := list -}}
-  {{- range $i := until (int .Values.replicas) -}}
-    {{- $pod := lookup "v1" "Pod" $.Release.Namespace (printf "%s-%d" $.Release.Name $i) -}}
-    {{- $nodes = append $nodes (dig "spec" "nodeName" (toString $i) $pod) -}}
-  {{- end -}}
-  {{- if ne (len $nodes) (len (uniq $nodes)) }}true{{ end -}}
-{{- else -}}
-  {{- get $upgraded "quorate/shares-nodes" -}}
-{{- end -}}
-{{- end }}
-
 {{- /* "true" if the release has a NetworkPolicy. */}}
 {{- define "quorate.hasPolicy" }}
 {{- $policy := .Values.networkPolicy | default dict }}
 {{- $grpc := (.Values.service | default dict).grpc }}
-{{- $isOffered := or $grpc (and (kindIs "invalid" $grpc) (include "quorate.upgraded" .)) }}
-{{- $isNeeded := and (not .Values.tls.memberSecret) (or $policy.grpcFrom (not $isOffered)) }}
+{{- $isNeeded := and (not .Values.tls.memberSecret) (or $policy.grpcFrom (not $grpc)) }}
 {{- if or $policy.enabled (and (kindIs "invalid" $policy.enabled) $isNeeded) }}true{{ end }}
 {{- end }}
 

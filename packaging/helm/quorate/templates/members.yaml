@@ -8,22 +8,12 @@
 {{- $limits = append $limits (printf "%s=%s" $limit (toJson $value | trimAll "\"" | nospace)) }}
 {{- end }}
 {{- $annotations := dict "quorate/limits" (join " " $limits) }}
-
-{{- $sharesNodes := .Values.shareNodes }}
-{{- with include "quorate.upgraded" . }}
+{{- if include "quorate.upgraded" . }}
 {{- $_ := set $annotations "quorate/upgraded-from" "0.3.0" }}
-{{- if and (kindIs "invalid" $sharesNodes) (include "quorate.inheritsSharedNodes" $) }}
-{{- $sharesNodes = true }}
-{{- $_ := set $annotations "quorate/shares-nodes" "true" }}
-{{- end }}
-{{- $before := (lookup "apps/v1" "StatefulSet" $.Release.Namespace $.Release.Name).spec.replicas }}
-{{- if and (hasKey (fromJson .) "quorate/prepared") (gt (int $before) 0) }}
-{{- fail (printf "members of release 0.3.0 cannot run beside this one; upgrade to 0.22.0 first, or stop them with: kubectl scale statefulset %s --replicas=0" $.Release.Name) }}
-{{- end }}
 {{- end }}
 
 {{- $affinity := deepCopy (.Values.affinity | default dict) }}
-{{- if not $sharesNodes }}
+{{- if not .Values.shareNodes }}
 {{- $key := "requiredDuringSchedulingIgnoredDuringExecution" }}
 {{- $apart := $affinity.podAntiAffinity | default dict }}
 {{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" $selector) }}

@@ -10,7 +10,7 @@ spec:
   selector: {{- include "quorate.selector" . | nindent 4 }}
   ports:
     - {name: zookeeper, port: 2181}
-    {{- if or $service.grpc (and (kindIs "invalid" $service.grpc) (include "quorate.upgraded" .)) }}
+    {{- if $service.grpc }}
     - {name: grpc, port: 7400}
     {{- end }}
 ---
