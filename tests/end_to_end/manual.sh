@@ -65,10 +65,10 @@ blocks() {
 }
 
 # A busy machine may elect another leader at any time, and a member without a
-# quorum changes its role as it campaigns.
+# quorum changes its role as it campaigns. Whole seconds have no decimal point.
 normalise() {
   sed --regexp-extended 's/[0-9]+/0/g; s/ +/ /g; s/still leads/leads now/
-    s/[a-z]+, not serving/not serving/'
+    s/[a-z.]+, not serving/not serving/; s/0[.]0 s/0 s/g'
 }
 
 # find_shown LINE OUTPUT: prints the first line of the output that matches the
