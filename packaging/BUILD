@@ -54,10 +54,18 @@ sh_binary(
     data = INSTALLED,
 )
 
-DEBIAN = glob(["debian/*"]) + [
+NOTICES = [
+    "compiled_in",
     "packages_of",
     "//third_party:static_link_options",
 ]
+
+EXPECTED_NOTICES = NOTICES + [
+    "expected_notices.py",
+    "//third_party:repositories.bzl",
+]
+
+DEBIAN = glob(["debian/*"]) + NOTICES
 
 sh_binary(
     name = "make_debs",
@@ -93,7 +101,7 @@ sh_test(
     size = "large",
     srcs = ["//tests/style:python_test.sh"],
     args = ["$(rootpath package_test.py)"],
-    data = [
+    data = EXPECTED_NOTICES + [
         "package_test.py",
         ":lay_out",
         ":test_debs",
@@ -105,10 +113,7 @@ sh_test(
 sh_binary(
     name = "make_archive",
     srcs = ["make_archive.sh"],
-    data = [
-        "packages_of",
-        ":lay_out",
-    ],
+    data = NOTICES + [":lay_out"],
 )
 
 sh_test(
@@ -116,7 +121,7 @@ sh_test(
     size = "large",
     srcs = ["//tests/style:python_test.sh"],
     args = ["$(rootpath portable_test.py)"],
-    data = [
+    data = EXPECTED_NOTICES + [
         "etc/coordd.conf",
         "image/coordd.conf",
         "image/nc",

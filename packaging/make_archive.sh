@@ -30,7 +30,8 @@ mapfile -t libraries < <(ldd "${to}"/bin/* "${plugins[@]}" |
 install --mode=644 -- "${plugins[@]}" "${to}/lib/quorate/sasl2"
 install --mode=644 -- "${libraries[@]}" "${to}/lib/quorate"
 
-packages=$(packaging/packages_of "${plugins[@]}" "${libraries[@]}")
+packages=$(packaging/packages_of "${plugins[@]}" "${libraries[@]}" &&
+  packaging/compiled_in)
 for package in ${packages}; do
   cp -- "/usr/share/doc/${package}/copyright" "${licences}/${package}"
 done

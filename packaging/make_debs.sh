@@ -41,15 +41,19 @@ dev_packages=$(sed 's/^-l\(.*\)/-print-file-name=lib\1.so/' \
   cut --delimiter=: --fields=1 | sort --unique | paste --serial --delimiters=,)
 echo "dev:Depends=${dev_packages}" > "${debian}/libquorate-dev.substvars"
 
-# The sources of the libraries that are linked into quorate.
-mapfile -t archives < <(grep '^/' third_party/static_link_options)
-if ((${#archives[@]} > 0)); then
-  # shellcheck disable=SC2016
-  sources=$(packaging/packages_of "${archives[@]}" |
-    xargs dpkg-query --show --showformat='${source:Package} (= ${source:Version})\n' |
-    sort --unique | paste --serial --delimiters=,)
-  echo "static:Built-Using=${sources//,/, }" > "${debian}/quorate.substvars"
-fi
+# Debian Policy 2.3 wants all notices in a package's own copyright file.
+# shellcheck disable=SC2016
+sources=$(packaging/compiled_in | xargs dpkg-query --show \
+  --showformat='${Package} ${source:Package} (= ${source:Version})\n' |
+  sort --unique --key=2)
+built_using=
+while read -r package source; do
+  printf '\n======== %s ========\n\n' "${source}"
+  cat -- "/usr/share/doc/${package}/copyright"
+  built_using+="${built_using:+, }${source}"
+done <<< "${sources}" >> "${debian}/copyright"
+echo "static:Built-Using=${built_using}" |
+  tee --append "${debian}"/{quorate,libquorate-dev}.substvars > /dev/null
 
 (cd -- "${scratch}/quorate" && DEB_RULES_REQUIRES_ROOT=no debian/rules binary)
 install -D --mode=644 --target-directory="${folder}" -- "${scratch}"/*.deb
