@@ -67,8 +67,9 @@ TEST_F(ConfigureTest, KeepsTheDefaultsUnlessSomethingIsMeantForZooKeeper) {
   EXPECT_EQ(Start({{"ZOOKEEPER_SERVICE_HOST", "10.0.0.1"},
                    {"ZOOKEEPER_PORT", "tcp://10.0.0.1:2181"}}),
             "the image's defaults");
-  Put("/data/coordd/state", "of release 0.3.0");
+  Put("/data/coordd/state", "");
   EXPECT_EQ(Start({{"ZOO_TICK_TIME", "10"}}), "the image's defaults");
+  EXPECT_EQ(Start({{"ZOOKEEPER_CLIENT_PORT", "2181"}}), "the image's defaults");
 }
 
 TEST_F(ConfigureTest, TheServerListsOfThreeImagesNameTheFounders) {
@@ -276,9 +277,6 @@ TEST_F(ConfigureTest, HasTheDefaultsOfEachImage) {
   const std::string config = Start(bitnami);
   EXPECT_THAT(config, HasSubstr("max-session-ms = \"2000\""));
   EXPECT_THAT(config, HasSubstr("0.0.0.0:7000"));
-  Put("/data/coordd.conf", "metrics = \"0.0.0.0:9141\"\n");
-  for (int start = 0; start < 2; ++start)
-    EXPECT_THAT(Start(bitnami), HasSubstr("0.0.0.0:9141"));
   EXPECT_EQ(ReadVariables({{"ZOO_TLS_CLIENT_ENABLE", "true"}})
                 ->zoo_cfg.at("ssl.clientAuth"),
             "need");

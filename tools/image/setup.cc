@@ -172,7 +172,8 @@ bool UsesDefaults(const Container& container, const Setup& setup) {
   const std::string directory =
       is_given ? setup.directory : container.root + "/data/coordd";
   if (FileExists(directory + ".conf")) return false;
-  // Release 0.3.0 ignored ZooKeeper's variables, and its members keep working.
+  // A member that began with the defaults keeps them, because the variables
+  // could select another directory.
   if (FileExists(directory + "/state") && !setup.ListsServers()) return true;
   return setup.variables.is_empty && !setup.has_files &&
          setup.directory == directory;
