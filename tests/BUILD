@@ -8,7 +8,7 @@ test_suite(
         "//coord/consensus:test",  # the protocol's promises: elections, replication and joint consensus
         "//coord/storage:test",  # the log and the snapshots on disk
         "//coord/tree:test",  # znodes, sessions, watches, ACLs and quotas
-        "//tests/end_to_end/membership:fewer_voters_test",  # that no command leaves fewer than three voters unasked, with real processes
+        "//tests/end_to_end/membership:fewer_voters_test",  # that no command takes the last spare voter unasked, with real processes
         "//tests/end_to_end/membership:member_identity_rules_test",  # the rules on a member's identity and disk, with real processes
         "//tests/end_to_end/membership:member_rules_test",  # the rules on joining, promoting and removing, with real processes
         "//tests/end_to_end/manual:readme_test",  # the README's quick start, and the output that it shows

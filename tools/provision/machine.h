@@ -48,7 +48,8 @@ std::string DescribeCutLink(const coord::v1::CutLink& link);
 std::vector<std::string> WarningsOfCutLinks(
     const coord::v1::MembersResponse& members,
     const coord::v1::ChangeMembershipRequest& request);
-// The same, and a warning if `request` reduces the voters to fewer than three.
+// The same, and a warning if `request` reduces the voters to fewer than three,
+// or takes the last spare one.
 std::vector<std::string> WarningsOfRemoval(
     const coord::v1::MembersResponse& members,
     const coord::v1::ChangeMembershipRequest& request);
@@ -61,6 +62,12 @@ const Machine* FindMachineAt(const std::vector<Machine>& machines,
 
 inline bool IsLearner(const coord::v1::MemberInfo& member) {
   return !member.voter() && !member.outgoing_voter();
+}
+
+// Whether the leader's quorum can count on it, if only after it has caught up.
+inline bool CountsAsUp(const coord::v1::MemberInfo& member) {
+  return member.fitness() == coord::v1::MemberInfo::FITNESS_FIT ||
+         member.fitness() == coord::v1::MemberInfo::FITNESS_LAGGING;
 }
 
 // Returns nullptr if `id` is not a member.

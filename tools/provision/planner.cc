@@ -221,11 +221,15 @@ class Difference {
                                   facts_.now_ms);
   }
 
-  // Dead ones, silent ones, the others, the leader; of equals, the newest.
+  // Dead ones, those that are down, the others, the leader; of equals, the
+  // newest. In any other order, a step could take the last spare voter.
   void SortLeaving() {
     std::sort(leaving_.begin(), leaving_.end(), [&](MemberId a, MemberId b) {
       const auto rank = [&](MemberId id) {
-        return std::make_tuple(id == leader_, !IsDead(id), IsInContact(id));
+        return std::make_tuple(
+            id == leader_, !IsDead(id),
+            consensus::IsUp(FactsOf(facts_, id), configuration_.limits(),
+                            facts_.now_ms));
       };
       return rank(a) != rank(b) ? rank(a) < rank(b) : b < a;
     });

@@ -193,6 +193,30 @@ TEST(Playbook, AShortenedFileChangesNothingUnlessItIsAllowed) {
   });
 }
 
+// `cluster shrink` sets allow_fewer too.
+TEST(Playbook, ShrinkingTakesNoSpareVoterBesideOneThatIsDown) {
+  OnManySites([](Site& site) {
+    if (site.voters.size() != 5) return;
+    const uint64_t down = site.sim.leader() % 5 + 1;
+    if (site.random.Chance(500'000)) {
+      site.sim.Stop(down);
+    } else {
+      site.sim.SetDiskFull(down, true);
+    }
+    site.sim.Advance(site.random.Between(0, 10'000));
+    Declaration declaration =
+        site.Declare({site.sim.leader(), down, down % 5 + 1});
+    declaration.allow_fewer = true;
+    EXPECT_FALSE(site.Apply(declaration).ok());
+    ASSERT_THAT(site.sim.configuration().removed(), testing::IsEmpty());
+
+    std::erase(site.voters, down);
+    site.voters.erase(site.voters.begin() + site.random.Below(4));
+    site.ExpectApplies(site.Declare(site.voters));
+    EXPECT_THAT(site.warnings, testing::Not(testing::HasSubstr("no spare")));
+  });
+}
+
 TEST(Playbook, AnElectionMakesNoRunningMachineLookSilent) {
   OnManySites([](Site& site) {
     bool elect = false;

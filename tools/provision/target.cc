@@ -20,6 +20,7 @@
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/limits.h"
 #include "coord/consensus/membership/rule.h"
+#include "coord/consensus/membership/spare_voter.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/common/failure.h"
 #include "tools/common/text.h"
@@ -312,23 +313,22 @@ std::vector<std::string> NewcomersOf(const Declaration& declaration,
 
 absl::Status CheckEnoughVotersStay(const TargetMembers& target,
                                    const EnsembleView& view) {
-  int64_t present = 0;
-  int64_t down_and_unwanted = 0;
+  std::vector<consensus::PresentVoter> voters;
+  int64_t promotions = std::ranges::count(target, true, &TargetMember::voter);
   for (const Machine& machine : view.machines) {
     if (!machine.voter || machine.leaving) continue;
-    ++present;
     const MemberId id{machine.id};
-    const bool is_up =
-        machine.heard &&
-        consensus::IsUp(FactsOf(view.facts, id), view.configuration().limits(),
-                        view.facts.now_ms);
-    if (!is_up && std::ranges::count(target, id, &TargetMember::id) == 0)
-      ++down_and_unwanted;
+    const bool stays = std::ranges::count(target, id, &TargetMember::id) != 0;
+    if (stays) --promotions;
+    // No voter that is up is removed until all declared ones are up too.
+    const bool is_up = stays || (machine.heard &&
+                                 consensus::IsUp(FactsOf(view.facts, id),
+                                                 view.configuration().limits(),
+                                                 view.facts.now_ms));
+    voters.push_back({.id = id, .is_up = is_up, .leaves = !stays});
   }
-  const int64_t wanted = std::ranges::count(target, true, &TargetMember::voter);
-  const auto refusal = consensus::CheckThreeVotersRemain(present, wanted);
-  if (!refusal || wanted >= present - down_and_unwanted)
-    return absl::OkStatus();
+  const auto refusal = consensus::CheckSpareVoterRemains(voters, promotions);
+  if (!refusal) return absl::OkStatus();
   return RuleError(refusal->rule, refusal->reason);
 }
 

@@ -110,13 +110,6 @@ struct AdmissionDecision {
 AdmissionDecision DecideAdmission(const MembershipChange& change,
                                   const AdmissionFacts& facts);
 
-// Rule 17: returns the refusal for going from `present` voters to `resulting`
-// ones, or nothing if that loses no tolerance of a failure. Two voters survive
-// no more failures than one. The caller decides whether the voters that leave
-// are up, and whether the operator has allowed it.
-std::optional<Refusal> CheckThreeVotersRemain(int64_t present,
-                                              int64_t resulting);
-
 // The second half of rule 15. Recent contact does not prove that a member still
 // runs, so an accepted change is appended only after the members that it will
 // depend on have answered a round of heartbeats that began after the request.

@@ -453,7 +453,7 @@ TEST(AdmissionTest, Rule17KeepsTheFloor) {
   ExpectAccepted(Remove(c, {7}), facts);
 }
 
-TEST(AdmissionTest, Rule17KeepsThreeVotersUnlessTheRequestAllowsFewer) {
+TEST(AdmissionTest, Rule17KeepsASpareVoterUnlessTheRequestAllowsFewer) {
   const struct {
     std::vector<uint64_t> voters, promote, remove, down;
     bool needs_permission;
@@ -462,6 +462,11 @@ TEST(AdmissionTest, Rule17KeepsThreeVotersUnlessTheRequestAllowsFewer) {
       {{1, 2, 3}, {}, {2, 3}, {}, true},
       {{1, 2, 3}, {}, {2, 3}, {3}, true},
       {{1, 2, 3, 4, 5}, {}, {2, 3, 4, 5}, {}, true},
+      {{1, 2, 3, 4, 5}, {}, {4, 5}, {2}, true},
+      {{1, 2, 3, 4, 5}, {}, {5}, {2}, true},
+      {{1, 2, 3, 4, 5}, {}, {2, 5}, {2}, false},
+      {{1, 2, 3, 4, 5}, {7}, {5}, {2}, false},
+      {{1, 2, 3, 4, 5}, {}, {5}, {2, 5}, false},
       {{1, 2, 3}, {}, {3}, {3}, false},
       {{1, 2, 3}, {}, {3, 7}, {3}, false},
       {{1, 2, 3}, {7}, {3}, {}, false},
@@ -496,6 +501,35 @@ TEST_F(AdmissionOfThreeTest, Rule17NamesTheLossTheOptionAndTheLatestContact) {
   EXPECT_THAT(refusal.reason,
               testing::ContainsRegex("1 of 3 voters.*lose.*--allow-fewer"));
   EXPECT_EQ(NumberOf(refusal, "contact_age_ms"), 70);
+}
+
+TEST(AdmissionTest, Rule17CountsAHealingMachineOnlyForItsOwnRemoval) {
+  // Learner 10 has the address of voter 3, whose disk is lost.
+  const auto decide = [](const std::vector<uint64_t>& voters,
+                         const std::vector<uint64_t>& promote, uint64_t remove,
+                         bool is_stand_in_up = true) {
+    Configuration c = Ensemble(voters);
+    MembershipChange change = Add(c, {10});
+    change.add_learners[0].address = "host:3";
+    change.displaced = MemberId{3};
+    c = Made(c, change);
+    AdmissionFacts facts = Healthy(c);
+    Silence(facts, 3, c.limits().dead_ms);
+    if (!is_stand_in_up) Silence(facts, 10, c.limits().contact_ms + 1);
+    change = Replace(c, promote, {remove});
+    change.allow_fewer = false;
+    const AdmissionDecision decision = DecideAdmission(change, facts);
+    return decision.outcome == Outcome::kAccepted ? "accepted"
+                                                  : Describe(decision.refusal);
+  };
+  EXPECT_THAT(decide({1, 2, 3}, {}, 3),
+              testing::ContainsRegex(
+                  "^rule 17.*member replace 3.*.contact_age_ms=[0-9]+.$"));
+  EXPECT_EQ(decide({1, 2, 3}, {}, 3, /*is_stand_in_up=*/false), "accepted");
+  EXPECT_EQ(decide({1, 2, 3}, {10}, 3), "accepted");
+  EXPECT_EQ(decide({1, 2, 3, 4, 5}, {}, 3), "accepted");
+  EXPECT_THAT(decide({1, 2, 3, 4, 5}, {}, 5),
+              testing::ContainsRegex("^rule 17.*voter 3 is down"));
 }
 
 TEST(AdmissionTest, Rule17TakesALowerFloorOnlyOnceItIsInForce) {

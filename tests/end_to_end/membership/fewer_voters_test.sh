@@ -1,5 +1,5 @@
 #!/bin/bash
-# Rule 17: no command takes three voters to fewer by removing one that is up,
+# Rule 17: no command takes the last spare voter by removing one that is up,
 # unless the operator allows it.
 # Usage: fewer_voters_test.sh QUORATE COORDD
 
@@ -58,4 +58,19 @@ start applying
 declare_without "${follower}"
 quorate cluster kill "${follower}" > /dev/null
 expect 0 "as declared" cluster apply two.json
+
+echo "beside a dead voter, no command takes the last spare one"
+export QUORATE_DIR="${SCRATCH}/five"
+cluster_up "${QUORATE_DIR}" --members 5 --coordd-flag --limit=contact_ms=1500 \
+  --coordd-flag --limit=stabilisation_ms=1000 > /dev/null
+await 0 "" member transfer 1
+quorate cluster kill 2 > /dev/null
+refusal="rule 17*voter 2 is down*start, replace or remove it first"
+await 4 "${refusal}" member plan --remove 5
+expect 4 "${refusal}" member remove 4 5
+await 0 "warning: this leaves no spare voter*ACCEPTED" member plan --remove 5 --allow-fewer
+expect 0 "as declared" cluster shrink 3
+expect 0 " {1 3 4} removed" member list
+quorate cluster kill 4 > /dev/null
+await 0 "" put /after crash
 report

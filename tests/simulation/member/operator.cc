@@ -1,6 +1,7 @@
 // Nemesis, second part: what an operator does.
 
 #include <cstdint>
+#include <string>
 #include <variant>
 #include <vector>
 
@@ -8,8 +9,10 @@
 #include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/requests.h"
 #include "coord/consensus/state/roles.h"
 #include "coord/replica/replica.h"
+#include "tests/simulation/common/spare_voter_check.h"
 #include "tests/simulation/member/nemesis.h"
 
 namespace quorate::simulation {
@@ -103,6 +106,11 @@ void Nemesis::Change() {
     const consensus::AdmissionDecision decision =
         replica.ChangeMembership(change);
     world_.trace.Add(static_cast<uint64_t>(decision.outcome));
+    if (decision.outcome != consensus::AdmissionDecision::Outcome::kAccepted)
+      return;
+    const std::string why = WhyLastSpareIsSpent(
+        change, decision, *consensus::AdmissionFactsOf(replica.core()));
+    if (!why.empty()) world_.Report("spare voter", why);
   });
 }
 

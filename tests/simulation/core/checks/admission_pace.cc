@@ -21,6 +21,7 @@
 #include "coord/consensus/state/output.h"
 #include "coord/consensus/state/requests.h"
 #include "coord/consensus/state/roles.h"
+#include "tests/simulation/common/spare_voter_check.h"
 
 namespace quorate::simulation {
 namespace {
@@ -176,13 +177,15 @@ void AdmissionPace::OnChange(const MemberView& member,
                              const consensus::AdmissionDecision& decision) {
   const Configuration& joint = decision.next;
   if (decision.outcome != consensus::AdmissionDecision::Outcome::kAccepted ||
-      change.allow_fewer || joint.outgoing_voters().size() < 3 ||
-      joint.voters().size() >= 3) {
+      change.allow_fewer) {
     return;
   }
   const consensus::CoreState& core = *member.core;
   // Only the leader can know of a hung disk, or of a link that loses records.
   const consensus::AdmissionFacts known = *consensus::AdmissionFactsOf(core);
+  const std::string why = WhyLastSpareIsSpent(change, decision, known);
+  if (!why.empty()) return Report(why);
+  if (joint.outgoing_voters().size() < 3 || joint.voters().size() >= 3) return;
   for (const Member& voter : joint.members()) {
     if (voter.voter || !voter.outgoing_voter) continue;
     const consensus::MemberFacts& facts = consensus::FactsOf(known, voter.id);

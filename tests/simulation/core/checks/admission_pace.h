@@ -6,7 +6,7 @@
 // the newcomers counted as down; snapshot transfers are bounded. What a leader
 // removes by itself was asked for and dead, and goes one by one, and no quorum
 // needs fewer voters afterwards. A voter that is up leaves fewer than three
-// behind only if the request allows it.
+// behind, or no spare one, only if the request allows it.
 
 #ifndef QUORATE_TESTS_SIMULATION_CORE_CHECKS_ADMISSION_PACE_H_
 #define QUORATE_TESTS_SIMULATION_CORE_CHECKS_ADMISSION_PACE_H_

@@ -11,6 +11,7 @@
 #include "coord/consensus/state/output.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
+#include "tests/simulation/common/spare_voter_check.h"
 #include "tests/simulation/core/checks/check_test_support.h"
 
 namespace quorate::simulation {
@@ -147,6 +148,25 @@ TEST(AdmissionPace, RejectsFewerThanThreeVotersUnlessTheRequestAllowsThem) {
   change.allow_fewer = false;
   check.OnChange(View(0, *leader), change, decision);
   EXPECT_EQ(check.violations().size(), 1u);
+}
+
+TEST(AdmissionPace, RejectsARemovalThatTakesTheLastSpareVoter) {
+  consensus::AdmissionFacts known;
+  for (const uint64_t id : {1, 3, 4, 5}) {
+    known.members.emplace_back().key.id = {id};
+    known.members.back().last_heard_ms = 0;
+  }
+  const auto judge = [&](uint64_t id, bool allow_fewer) {
+    consensus::MembershipChange change;
+    change.remove = {{id}};
+    change.allow_fewer = allow_fewer;
+    consensus::AdmissionDecision decision;
+    decision.next = Joint(Founding({1, 2, 3, 4, 5}), {}, {id});
+    return WhyLastSpareIsSpent(change, decision, known);
+  };
+  EXPECT_THAT(judge(5, false), HasSubstr("last spare voter"));
+  EXPECT_THAT(judge(5, true), IsEmpty());
+  EXPECT_THAT(judge(2, false), IsEmpty());
 }
 
 TEST(AdmissionPace, RejectsALearnerThatTheLeaderNeverHeard) {
