@@ -42,5 +42,8 @@ program(
 
 folder_tests(
     grpc = True,
-    deps = [":kubernetes"],
+    deps = [
+        ":kubernetes",
+        "//tools/provision/testing",
+    ],
 )

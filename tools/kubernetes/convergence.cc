@@ -54,7 +54,8 @@ int CountVoters(const MembersResponse& members) {
 }
 
 Proposals ProposeChanges(const Pod& pod, const Wanted& wanted,
-                         const MembersResponse& members) {
+                         const MembersResponse& members,
+                         absl::FunctionRef<bool(int)> stops_soon) {
   Proposals proposals;
   if (wanted.replicas == 0 || members.joint()) return proposals;
   ProposeLimits(members, wanted.replicas, members.limits(),
@@ -90,7 +91,10 @@ Proposals ProposeChanges(const Pod& pod, const Wanted& wanted,
     auto& request =
         AddProposal(members, "remove " + NameMember(*member), proposals);
     request.add_remove(member->id());
-    request.set_allow_fewer(true);  // The operator has named the number.
+    // Fewer than three are what the operator has named. And a voter that stops
+    // before its removal would cost the quorum, and not only the spare voter.
+    request.set_allow_fewer(wanted.replicas < 3 ||
+                            stops_soon(*pod.OrdinalOf(member->address())));
   }
   return proposals;
 }

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/kubernetes/pod.h"
@@ -27,9 +28,11 @@ struct Proposals {
 };
 
 // Members outside the StatefulSet are left alone, and so is an ensemble that is
-// scaled to zero.
+// scaled to zero. `stops_soon` says whether the pod with an ordinal is about to
+// give up waiting for its member's removal.
 Proposals ProposeChanges(const Pod& pod, const Wanted& wanted,
-                         const coord::v1::MembersResponse& members);
+                         const coord::v1::MembersResponse& members,
+                         absl::FunctionRef<bool(int)> stops_soon);
 
 int CountVoters(const coord::v1::MembersResponse& members);
 

@@ -9,10 +9,12 @@
 #include <string>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "absl/time/time.h"
 #include "coord/client/admin.h"
+#include "coord/consensus/membership/admission.h"
 #include "coord/offline/rescue.h"
 #include "coord/runtime/json.h"
 #include "coord/runtime/posix_file_system.h"
@@ -28,6 +30,8 @@
 #include "tools/kubernetes/pod.h"
 #include "tools/kubernetes/release.h"
 #include "tools/kubernetes/volume.h"
+#include "tools/provision/testing/sim_ensemble.h"
+#include "tools/provision/view.h"
 
 namespace quorate::tools::kubernetes {
 namespace {
@@ -64,10 +68,13 @@ coord::v1::MembersResponse MembersOf(int voters, int learners, int leader) {
   return members;
 }
 
+bool Never(int /*ordinal*/) { return false; }
+
 std::vector<std::string> Describe(const Wanted& wanted,
                                   const coord::v1::MembersResponse& members) {
   std::vector<std::string> texts;
-  for (const Proposal& each : ProposeChanges(PodAt(0), wanted, members).changes)
+  for (const Proposal& each :
+       ProposeChanges(PodAt(0), wanted, members, Never).changes)
     texts.push_back(each.description);
   return texts;
 }
@@ -97,11 +104,49 @@ TEST(ConvergenceTest, PromotesOnlyLearnersThatStayAndReplaceNobody) {
 
 TEST(ConvergenceTest, ABadLimitDoesNotPreventScalingBelowTheFloor) {
   const Proposals proposals = ProposeChanges(
-      PodAt(0), {1, {"min_voters=3", "dead=1"}}, MembersOf(3, 0, 1));
+      PodAt(0), {1, {"min_voters=3", "dead=1"}}, MembersOf(3, 0, 1), Never);
   EXPECT_THAT(std::string(proposals.bad_limit.message()), HasSubstr("dead"));
   EXPECT_EQ(proposals.changes.front().request.limits().min_voters(), 1);
   EXPECT_THAT(proposals.changes.back().description, StartsWith("remove"));
   EXPECT_TRUE(proposals.changes.back().request.allow_fewer());
+}
+
+// The ids of the voters whose removal the leader would accept.
+std::vector<uint64_t> Removable(const coord::v1::MembersResponse& members,
+                                const Proposals& proposals) {
+  const EnsembleView view = ViewOf(members).value();
+  std::vector<uint64_t> ids;
+  for (const auto& [description, request] : proposals.changes) {
+    consensus::MembershipChange change;
+    change.change_id = 1;
+    change.expected_version = request.expected_version();
+    change.remove = {MemberId{request.remove(0)}};
+    change.allow_fewer = request.allow_fewer();
+    if (consensus::DecideAdmission(change, view.facts).outcome ==
+        consensus::AdmissionDecision::Outcome::kAccepted) {
+      ids.push_back(request.remove(0));
+    }
+  }
+  return ids;
+}
+
+TEST(ConvergenceTest, KeepsTheLastSpareVoterForAsLongAsItsPodCanWait) {
+  SimEnsemble sim({1, 2, 3, 4, 5}, consensus::Limits(), /*seed=*/1);
+  const auto removable = [&](absl::FunctionRef<bool(int)> stops_soon) {
+    sim.Advance(20'000);
+    coord::v1::MembersResponse members = sim.Members().value();
+    for (coord::v1::MemberInfo& member : *members.mutable_members())
+      member.set_address(PodAt(0).AddressOf(static_cast<int>(member.id()) - 1));
+    return Removable(members,
+                     ProposeChanges(PodAt(0), {3}, members, stops_soon));
+  };
+  EXPECT_THAT(removable(Never), testing::UnorderedElementsAre(4, 5));
+  sim.Stop(2);
+  EXPECT_THAT(removable(Never), IsEmpty());
+  EXPECT_THAT(removable([](int ordinal) { return ordinal == 4; }),
+              ElementsAre(5));
+  sim.Start(2);
+  EXPECT_THAT(removable(Never), testing::UnorderedElementsAre(4, 5));
 }
 
 class FakeApi : public Api {
@@ -221,6 +266,17 @@ TEST_F(ReleaseTest, AFoundingThatIsRecordedLateIsStillNew) {
   api_.refuses_writes = false;
   ASSERT_EQ(Prepare(0), "");
   EXPECT_FALSE(Release(api_, PodAt(0)).OpenToClients(/*voters=*/1).value());
+}
+
+TEST_F(ReleaseTest, APodStopsSoonInTheLastHalfMinuteOfItsWait) {
+  Release release(api_, PodAt(0));
+  const absl::Time grace_end = absl::FromUnixSeconds(1'000);
+  EXPECT_FALSE(release.StopsSoon(4, grace_end));
+  Json& metadata = api_.objects["pods/my-zk-4"]["metadata"];
+  EXPECT_FALSE(release.StopsSoon(4, grace_end));
+  metadata["deletionTimestamp"] = "1970-01-01T00:16:40Z";
+  EXPECT_FALSE(release.StopsSoon(4, grace_end - absl::Seconds(61)));
+  EXPECT_TRUE(release.StopsSoon(4, grace_end - absl::Seconds(60)));
 }
 
 class MockAdmin : public client::AdminClient {

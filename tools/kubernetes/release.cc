@@ -51,6 +51,16 @@ bool RunsMember(const Json& pod) {
   return false;
 }
 
+// Returns the infinite future unless the pod was told to stop.
+absl::Time EndOfGracePeriod(const Json& pod) {
+  absl::Time end;
+  return absl::ParseTime(absl::RFC3339_full,
+                         TextOf(pod, {"metadata", "deletionTimestamp"}), &end,
+                         nullptr)
+             ? end
+             : absl::InfiniteFuture();
+}
+
 }  // namespace
 
 absl::StatusOr<Wanted> Release::ReadWanted() {
@@ -111,16 +121,17 @@ absl::StatusOr<bool> Release::OpenToClients(int voters) {
 absl::StatusOr<absl::Time> Release::ReadDeletionTime(int ordinal) {
   ASSIGN_OR_RETURN(const Json pod,
                    api_.Send("GET", kCore, "pods/" + pod_.NameOf(ordinal), {}));
-  // The timestamp is the end of the grace period.
-  absl::Time deadline;
-  if (!absl::ParseTime(absl::RFC3339_full,
-                       TextOf(pod, {"metadata", "deletionTimestamp"}),
-                       &deadline, nullptr)) {
-    return absl::InfiniteFuture();
-  }
   const Json grace = FieldOf(pod, {"metadata", "deletionGracePeriodSeconds"});
-  return deadline -
+  return EndOfGracePeriod(pod) -
          absl::Seconds(grace.is_number_unsigned() ? grace.get<int>() : 0);
+}
+
+bool Release::StopsSoon(int ordinal, absl::Time now) {
+  // The chart's grace period is half a minute longer than the wait.
+  constexpr absl::Duration kLastPartOfGracePeriod = absl::Minutes(1);
+  const absl::StatusOr<Json> pod =
+      api_.Send("GET", kCore, "pods/" + pod_.NameOf(ordinal), {});
+  return pod.ok() && now >= EndOfGracePeriod(*pod) - kLastPartOfGracePeriod;
 }
 
 absl::StatusOr<std::vector<std::string>> Release::DeleteStuckPods() {

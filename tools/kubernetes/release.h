@@ -51,6 +51,9 @@ class Release {
   absl::StatusOr<bool> OpenToClients(int voters);
   // Returns when the pod was told to stop, or the infinite future.
   absl::StatusOr<absl::Time> ReadDeletionTime(int ordinal);
+  // Whether the pod is known to end its wait (stopWaitSeconds) within half a
+  // minute.
+  bool StopsSoon(int ordinal, absl::Time now);
 
   // A rolling update waits for each pod to be ready, but none is ready without
   // the others. So a pod of the newest revision deletes the older pods that
