@@ -52,6 +52,7 @@ expect 0 "only one voter*done" member remove "${leader}" --retry-for 1m
 
 echo "a voter that was stopped a moment ago needs no option"
 start removing
+foreign=$(address_of "${leader}")
 quorate cluster kill "${follower}" > /dev/null
 expect 0 "done" member remove "${follower}" --retry-for 1m
 start applying
@@ -71,6 +72,12 @@ expect 4 "${refusal}" member remove 4 5
 await 0 "warning: this leaves no spare voter*ACCEPTED" member plan --remove 5 --allow-fewer
 expect 0 "as declared" cluster shrink 3
 expect 0 " {1 3 4} removed" member list
+
+echo "can-stop does not answer for another ensemble's member of the same id"
+await 0 safe member can-stop "$(address_of 3)"
+expect 4 "rule 1 *belongs to ensemble" member can-stop "${foreign}"
+
+echo "the ensemble that has shrunk survives a crash"
 quorate cluster kill 4 > /dev/null
 await 0 "" put /after crash
 report
