@@ -45,8 +45,12 @@ expect 0 "done" member update 3 "${at[5]}" --retry-for 60s --change-id 3a
 expect 0 "was made already" member update 3 "${at[5]}" --change-id 3a
 await 0 "value" get /kept --endpoints "${at[5]}"
 
-# --- The leader at a mistyped address ------------------------------------------
+# --- A follower and the leader at a mistyped address ---------------------------
 await 0 "" member transfer 1
+expect 0 "warning: member 3 did not answer at ${at[3]}*--advertise*done" \
+  member update 3 "${at[3]}" --retry-for 60s
+said=$(quorate member update 3 "${at[5]}" --retry-for 60s 2>&1) || fail "${said}"
+[[ "${said}" != *warning* ]] || fail "a working address gets a warning: ${said}"
 warning="warning: leader 1 advertises ${at[1]}, but is listed at ${at[3]}"
 expect 0 "${warning}*done" member update 1 "${at[3]}" --retry-for 60s
 await 0 "${warning}*healthy" health
