@@ -74,6 +74,24 @@ TEST(Caller, GoesOnToTheNextMemberIfNothingWasDone) {
   }
 }
 
+TEST(Caller, GoesOnAfterAServerOfAnotherKindAndKeepsItsErrorForLast) {
+  const Member broker;
+  const Member member;
+  const auto call = [&](const grpc::Status& of_member) {
+    int calls = 0;
+    return Caller({broker.endpoint(), member.endpoint()})
+        .CallAny(
+            absl::Now() + absl::Minutes(1), CallKind::kOnce,
+            [&](const std::shared_ptr<grpc::Channel>&, grpc::ClientContext&) {
+              return ++calls == 1 ? grpc::Status(grpc::UNIMPLEMENTED, "")
+                                  : of_member;
+            });
+  };
+  EXPECT_EQ(call(grpc::Status::OK), absl::OkStatus());
+  EXPECT_TRUE(IsError(call(Refusal("Stopped")), "Stopped"));
+  EXPECT_TRUE(absl::IsUnimplemented(call({grpc::UNIMPLEMENTED, ""})));
+}
+
 TEST(Caller, AStoppedMemberDoesNotEndTheWaitForALeader) {
   const Member first;
   const Member second;

@@ -22,7 +22,12 @@ namespace {
 
 TEST(ContextTest, WhatBecameOfAWriteIsSaidBesideAPin) {
   // A member that takes a write and does not say what became of it.
-  coord::v1::Coord::Service silent;
+  struct : coord::v1::Coord::Service {
+    grpc::Status Call(grpc::ServerContext*, const coord::v1::CallRequest*,
+                      coord::v1::CallResponse*) override {
+      return {grpc::UNAVAILABLE, "the connection broke"};
+    }
+  } silent;
   int port = 0;
   grpc::ServerBuilder builder;
   builder.AddListeningPort("127.0.0.1:0", grpc::InsecureServerCredentials(),
