@@ -49,6 +49,9 @@ class QuorumProbe {
   EnsembleId Await(const std::set<std::string>& addresses, int64_t timeout_ms,
                    absl::FunctionRef<bool(const ServingEnsemble&)> is_wanted);
 
+  // Closes the channels, which stay open between two calls.
+  void Disconnect() { channels_.clear(); }
+
  private:
   const Gatekeeper& gatekeeper_;
   std::map<std::string, PeerChannel> channels_;

@@ -19,6 +19,7 @@ script_tests({
     "outage_defences": BROKERD,
     "playbook": STEADY_WRITER,
     "readiness": [],
+    "removed_founder": [],
     "resize": STEADY_WRITER,
     "shared_host_name": BROKERD,
     "unsafe_static": [],
