@@ -21,7 +21,7 @@ TEST(BrokerdHungDiskTest, TheControllerWorksOnButDoesNotRegisterAgain) {
   Ensemble ensemble(1);
   TestBroker controller(1, ensemble.endpoints());
   TestBroker newcomer(2, ensemble.endpoints());
-  ASSERT_EQ(controller.Format({"--bootstrap"}), 0);
+  ASSERT_EQ(controller.Bootstrap(), 0);
   ASSERT_EQ(newcomer.Format(), 0);
   const auto disk =
       faults::Control::Make(testing::TempDir() + "/hung.control").value();
@@ -61,7 +61,7 @@ TEST(BrokerdHungDiskTest, ALeaderGivesUpItsPartitionsAndLogsWhy) {
   Ensemble ensemble(1);
   TestBroker healthy(1, ensemble.endpoints());
   TestBroker hung(2, ensemble.endpoints());
-  ASSERT_EQ(healthy.Format({"--bootstrap"}), 0);
+  ASSERT_EQ(healthy.Bootstrap(), 0);
   ASSERT_EQ(hung.Format(), 0);
   healthy.Start();
   ASSERT_TRUE(healthy.WaitUntilReady()) << healthy.process().Stderr();

@@ -61,7 +61,7 @@ TEST_F(BrokerdStartTest, FlagsAndDirectories) {
   TestBroker broker(1, ensemble_.endpoints());
   broker.Start();
   ExpectEnd(broker.process(), 3, "brokerd --format");
-  EXPECT_EQ(broker.Format({"--bootstrap"}), 0) << broker.process().Stderr();
+  EXPECT_EQ(broker.Bootstrap(), 0) << broker.process().Stderr();
   EXPECT_EQ(broker.Format(), 0);
   EXPECT_TRUE(absl::StrContains(broker.process().Stdout(), "broker 1"));
   broker.Start();
@@ -85,10 +85,10 @@ TEST_F(BrokerdStartTest, FlagsAndDirectories) {
 TEST_F(BrokerdStartTest, AnotherEnsembleIsRefused) {
   Ensemble other(1);
   TestBroker broker(1, ensemble_.endpoints());
-  ASSERT_EQ(broker.Format({"--bootstrap"}), 0);
+  ASSERT_EQ(broker.Bootstrap(), 0);
   // A cluster begins there, too: it is the ensemble that is wrong.
   TestBroker stranger(7, other.endpoints());
-  ASSERT_EQ(stranger.Format({"--bootstrap"}), 0);
+  ASSERT_EQ(stranger.Bootstrap(), 0);
   broker.SetEndpoints(other.endpoints());
   broker.Start();
   ExpectEnd(broker.process(), 5, "ensemble");
@@ -107,7 +107,13 @@ TEST_F(BrokerdStartTest, OnlyADirectoryWithoutAClusterBootstraps) {
   first.Start();
   ExpectEnd(first.process(), 5, "First check --endpoints");
   ExpectEnd(first.process(), 5, "then start this broker again");
-  ASSERT_EQ(first.Format({"--bootstrap"}), 0) << first.process().Stderr();
+  first.Format({"--bootstrap"});
+  ExpectEnd(first.process(), 5, "a new one needs --ensemble");
+  EXPECT_FALSE(
+      absl::StrContains(first.process().Stderr(),
+                        absl::BytesToHexString(session_->pin().ensemble_id)));
+  ASSERT_EQ(first.Bootstrap(), 0) << first.process().Stderr();
+  // Once the znodes exist, the id is not needed.
   ASSERT_EQ(first.Format({"--bootstrap"}), 0) << first.process().Stderr();
   ASSERT_EQ(second.Format({"--bootstrap"}), 0);
   second.Start();
@@ -116,7 +122,7 @@ TEST_F(BrokerdStartTest, OnlyADirectoryWithoutAClusterBootstraps) {
 
   ASSERT_TRUE(session_->Write(client::DeleteRecursive{kRootPath}).ok());
   for (TestBroker* broker : {&first, &second}) {
-    broker->Format({"--bootstrap"});
+    broker->Bootstrap();
     ExpectEnd(broker->process(), 5, "znodes were deleted");
   }
   EXPECT_TRUE(client::IsError(session_->Exists(kRootPath).status(), "NoNode"));
@@ -124,7 +130,7 @@ TEST_F(BrokerdStartTest, OnlyADirectoryWithoutAClusterBootstraps) {
 
 TEST_F(BrokerdStartTest, ReportsTheFreeSpaceOfItsDisk) {
   TestBroker broker(1, ensemble_.endpoints());
-  ASSERT_EQ(broker.Format({"--bootstrap"}), 0);
+  ASSERT_EQ(broker.Bootstrap(), 0);
   broker.Start();
   ASSERT_TRUE(broker.WaitUntilReady()) << broker.process().Stderr();
   EXPECT_GT(broker.Metric("quorate_broker_disk_free_bytes"), 0);
@@ -132,7 +138,7 @@ TEST_F(BrokerdStartTest, ReportsTheFreeSpaceOfItsDisk) {
 
 TEST_F(BrokerdStartTest, NoControllerEpochIsNotZero) {
   TestBroker broker(1, ensemble_.endpoints());
-  ASSERT_EQ(broker.Format({"--bootstrap"}), 0);
+  ASSERT_EQ(broker.Bootstrap(), 0);
   ASSERT_TRUE(session_->Write(client::Delete{kControllerEpochPath}).ok());
   broker.Start();
   ExpectEnd(broker.process(), 5, kControllerEpochPath);
@@ -147,7 +153,7 @@ TEST_F(BrokerdStartTest, NoControllerEpochIsNotZero) {
 TEST_F(BrokerdStartTest, AnIdIsOneDirectorys) {
   TestBroker broker(1, ensemble_.endpoints());
   TestBroker twin(1, ensemble_.endpoints());
-  ASSERT_EQ(broker.Format({"--bootstrap"}), 0);
+  ASSERT_EQ(broker.Bootstrap(), 0);
   ASSERT_EQ(twin.Format(), 0);
   broker.Start();
   ASSERT_TRUE(broker.WaitUntilReady()) << broker.process().Stderr();
@@ -160,7 +166,7 @@ TEST_F(BrokerdStartTest, AnIdIsOneDirectorys) {
 TEST_F(BrokerdStartTest, ANewDirectoryTakesTheIdOfADeadOne) {
   TestBroker broker(1, ensemble_.endpoints());
   TestBroker next(1, ensemble_.endpoints());
-  ASSERT_EQ(broker.Format({"--bootstrap"}), 0);
+  ASSERT_EQ(broker.Bootstrap(), 0);
   ASSERT_EQ(next.Format(), 0);
   broker.Start();
   ASSERT_TRUE(broker.WaitUntilReady()) << broker.process().Stderr();
@@ -171,7 +177,7 @@ TEST_F(BrokerdStartTest, ANewDirectoryTakesTheIdOfADeadOne) {
 
 TEST_F(BrokerdStartTest, ACrashedBrokerReturnsAtAnotherAddress) {
   TestBroker broker(1, ensemble_.endpoints());
-  ASSERT_EQ(broker.Format({"--bootstrap"}), 0);
+  ASSERT_EQ(broker.Bootstrap(), 0);
   broker.Start();
   ASSERT_TRUE(broker.WaitUntilReady()) << broker.process().Stderr();
   ExpectReadyAtAnotherAddress(broker);
@@ -180,7 +186,7 @@ TEST_F(BrokerdStartTest, ACrashedBrokerReturnsAtAnotherAddress) {
 // The session outlasts the test, so a broker that waited would not get ready.
 TEST_F(BrokerdStartTest, NoWaitAtTheSameAddressOrAfterSigterm) {
   TestBroker broker(1, ensemble_.endpoints());
-  ASSERT_EQ(broker.Format({"--bootstrap"}), 0);
+  ASSERT_EQ(broker.Bootstrap(), 0);
   broker.SetSessionTimeoutMs(300'000);
   broker.Start();
   ASSERT_TRUE(broker.WaitUntilReady()) << broker.process().Stderr();
@@ -195,7 +201,7 @@ TEST_F(BrokerdStartTest, NoWaitAtTheSameAddressOrAfterSigterm) {
 // as it waited for the other's end.
 TEST_F(BrokerdStartTest, WhoIsReplacedByACopyOfItselfStopsAtOnce) {
   TestBroker broker(1, ensemble_.endpoints());
-  ASSERT_EQ(broker.Format({"--bootstrap"}), 0);
+  ASSERT_EQ(broker.Bootstrap(), 0);
   broker.SetSessionTimeoutMs(300'000);
   broker.Start();
   ASSERT_TRUE(broker.WaitUntilReady()) << broker.process().Stderr();
@@ -217,7 +223,7 @@ TEST_F(BrokerdStartTest, WhoIsReplacedByACopyOfItselfStopsAtOnce) {
 TEST_F(BrokerdStartTest, UnsafeServesAnyEnsemble) {
   Ensemble other(1);
   TestBroker broker(1, ensemble_.endpoints());
-  ASSERT_EQ(broker.Format({"--bootstrap"}), 0);
+  ASSERT_EQ(broker.Bootstrap(), 0);
   broker.Start();
   ASSERT_TRUE(broker.WaitUntilReady());
   ASSERT_TRUE(broker.CreateTopic("t", 1).ok());

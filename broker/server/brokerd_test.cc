@@ -42,7 +42,7 @@ class BrokerdTest : public testing::Test {
     for (BrokerId id = 1; id <= 3; ++id) {
       brokers_.push_back(
           absl::make_unique<TestBroker>(id, ensemble_.endpoints()));
-      ASSERT_EQ(brokers_.back()->Format({"--bootstrap"}), 0)
+      ASSERT_EQ(brokers_.back()->Bootstrap(), 0)
           << brokers_.back()->process().Stderr();
       brokers_.back()->SetSessionTimeoutMs(session_timeout_ms_);
       brokers_.back()->Start();
@@ -178,8 +178,7 @@ TEST(BrokerdAuthTest, WhatBrokersWriteIsTheirs) {
   const std::string flag = "--auth-file=" + auth_file;
   const Ensemble ensemble(1);
   TestBroker broker(1, ensemble.endpoints());
-  ASSERT_EQ(broker.Format({"--bootstrap", flag}), 0)
-      << broker.process().Stderr();
+  ASSERT_EQ(broker.Bootstrap({flag}), 0) << broker.process().Stderr();
   broker.Start({flag});
   ASSERT_TRUE(broker.WaitUntilReady()) << broker.process().Stderr();
   ASSERT_TRUE(broker.CreateTopic("t", 1).ok());
@@ -221,7 +220,7 @@ TEST(BrokerdAuthTest, IsRefusedWhileTheZnodesBelongToARole) {
   std::ofstream(auth_file) << "digest:brokers:secret\n";
   const Ensemble ensemble(1);
   TestBroker broker(1, ensemble.endpoints());
-  ASSERT_EQ(broker.Format({"--bootstrap"}), 0);
+  ASSERT_EQ(broker.Bootstrap(), 0);
   const client::SetAcl by_role = {kRootPath,
                                   {{client::kAllPermissions, "role", "broker"},
                                    {client::kRead, "world", "anyone"}}};
@@ -244,7 +243,7 @@ TEST(BrokerdAuthTest, IsGivenToOneBrokerAfterTheOther) {
   TestBroker first(1, ensemble.endpoints());
   TestBroker last(2, ensemble.endpoints());
   for (TestBroker* broker : {&last, &first}) {
-    ASSERT_EQ(broker->Format({"--bootstrap"}), 0);
+    ASSERT_EQ(broker->Bootstrap(), 0);
     broker->Start();
     ASSERT_TRUE(broker->WaitUntilReady()) << broker->process().Stderr();
   }
@@ -269,7 +268,7 @@ TEST(BrokerdAuthTest, IsGivenToOneBrokerAfterTheOther) {
 TEST(BrokerdAuthTest, WhoCannotBecomeControllerDoesNotSayItEachTime) {
   const Ensemble ensemble(1);
   TestBroker broker(1, ensemble.endpoints());
-  ASSERT_EQ(broker.Format({"--bootstrap"}), 0);
+  ASSERT_EQ(broker.Bootstrap(), 0);
   ASSERT_TRUE(CloseRoot(ensemble).ok());
   broker.Start();
   const std::string trouble = "cannot stand for election";
@@ -482,7 +481,7 @@ TEST_F(BrokerdTest, StopsInOrder) {
 TEST(BrokerdProducerIdTest, ReservedIdsNeedNoEnsemble) {
   Ensemble ensemble(1);
   TestBroker broker(1, ensemble.endpoints());
-  ASSERT_EQ(broker.Format({"--bootstrap"}), 0);
+  ASSERT_EQ(broker.Bootstrap(), 0);
   broker.SetSessionTimeoutMs(2'000);
   broker.Start();
   ASSERT_TRUE(broker.WaitUntilReady()) << broker.process().Stderr();

@@ -60,7 +60,7 @@ class EveryRpcTest : public testing::Test {
         methods_.push_back(file->service(0)->method(i));
       }
     }
-    ASSERT_EQ(broker_.Format({"--bootstrap"}), 0);
+    ASSERT_EQ(broker_.Bootstrap(), 0);
     broker_.Start();
     ASSERT_TRUE(broker_.WaitUntilReady()) << broker_.process().Stderr();
     channel_ = grpc::CreateChannel(broker_.address(),

@@ -11,6 +11,7 @@ folder_library(
         "//broker/image",
         "//broker/record",
         "//coord/base",
+        "//coord/client",
         "//coord/server/testing",
         "//proto/broker/v1:broker_grpc",
         "//proto/broker/v1:broker_proto",

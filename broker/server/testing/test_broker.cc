@@ -11,6 +11,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/string_view.h"
@@ -22,6 +23,7 @@
 #include "broker/record/record_batch.h"
 #include "coord/base/check.h"
 #include "coord/base/status_macros.h"
+#include "coord/client/admin.h"
 #include "proto/broker/v1/broker.grpc.pb.h"
 #include "proto/broker/v1/broker.pb.h"
 #include "proto/broker/v1/control.grpc.pb.h"
@@ -95,6 +97,19 @@ int TestBroker::Format(const std::vector<std::string>& more) {
   flags.insert(flags.end(), more.begin(), more.end());
   Run(std::move(flags));
   return process().Wait();
+}
+
+int TestBroker::Bootstrap(std::vector<std::string> more) {
+  const auto admin =
+      client::AdminClient::Create({.endpoints = endpoints_}).value();
+  std::string id;
+  QUORATE_CHECK(server::Eventually([&] {
+    id = admin->Members().value_or(coord::v1::MembersResponse()).ensemble_id();
+    return !id.empty();
+  }));
+  more.insert(more.end(),
+              {"--bootstrap", "--ensemble", absl::BytesToHexString(id)});
+  return Format(more);
 }
 
 void TestBroker::Start(const std::vector<std::string>& more) {

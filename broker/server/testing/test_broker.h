@@ -30,6 +30,8 @@ class TestBroker : public server::TestServer {
 
   // Runs brokerd --format to its end: its exit code.
   int Format(const std::vector<std::string>& more = {});
+  // The same with --bootstrap, and the id of the ensemble that answers.
+  int Bootstrap(std::vector<std::string> more = {});
   // Starts brokerd; another one of this object's is killed.
   void Start(const std::vector<std::string>& more = {});
   // Other members from the next start on.

@@ -22,7 +22,7 @@ readiness() { curl --silent --fail --noproxy '*' "127.0.0.1:772$1/readyz"; }
 provision() {
   local flags=(--dir "broker-$1" --endpoints "${QUORATE_ENDPOINTS}")
   rm -rf "broker-$1"
-  "${brokerd}" --format --bootstrap --id "$1" "${flags[@]}" > /dev/null
+  "${brokerd}" --format --bootstrap --ensemble "$(ensemble_id)" --id "$1" "${flags[@]}" > /dev/null
   "${brokerd}" "${flags[@]}" --listen "127.0.0.1:770$1" \
     --advertise "127.0.0.1:771$1" --metrics "127.0.0.1:772$1" 2> "$1.log" &
   pids[$1]=$!

@@ -11,7 +11,7 @@ export QUORATE_DIR="${SCRATCH}/ensemble"
 cluster_up "${QUORATE_DIR}" --coordd-flag --min-session-ms=10000 > /dev/null
 cd "${SCRATCH}"
 flags=(--dir broker --endpoints "$(address_of 1),$(address_of 2),$(address_of 3)")
-"${BROKERD}" --format --bootstrap --id 1 "${flags[@]}" > /dev/null
+"${BROKERD}" --format --bootstrap --ensemble "$(ensemble_id)" --id 1 "${flags[@]}" > /dev/null
 
 start_at_new_address() {
   free_address

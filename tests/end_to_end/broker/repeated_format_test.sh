@@ -16,7 +16,7 @@ member=$(address_of 1)
 for id in 1 2; do
   flags=(--dir "broker-${id}" --endpoints "${member}")
   format=(--id "${id}" "${flags[@]}")
-  ((id > 1)) || format+=(--bootstrap)
+  ((id > 1)) || format+=(--bootstrap --ensemble "$(ensemble_id)")
   expect_format 0 "directory of broker ${id}" "${format[@]}"
   free_address
   "${BROKERD}" "${flags[@]}" --listen "${address}" 2> "${id}.log" &
@@ -27,7 +27,7 @@ for id in 1 2; do
   expect_format 3 "check --id" --id 9 "${flags[@]}"
 done
 
-echo "after a rescue, a refusal does not advise starting an old member"
+echo "after a rescue, the first broker needs the new id"
 export QUORATE_DIR="${SCRATCH}/rescued"
 cluster_up "${QUORATE_DIR}" --members 3 > /dev/null
 old_list=$(address_of 1),$(address_of 2),$(address_of 3)
@@ -36,8 +36,8 @@ expect 0 "" create /written
 quorate cluster down > /dev/null
 expect 0 "only voter" rescue --member 3 --confirm "${old:0:8}"
 expect 0 "serving" cluster up
-expect_format 5 "leave the old members stopped" --bootstrap --id 1 --dir new \
+expect_format 5 "--ensemble ID*the rescue" --bootstrap --id 1 --dir new \
   --endpoints "${old_list}"
 expect_format 0 "directory of broker 1" --bootstrap --id 1 --dir new \
-  --endpoints "$(address_of 3)"
+  --endpoints "${old_list}" --ensemble "$(ensemble_id)"
 report

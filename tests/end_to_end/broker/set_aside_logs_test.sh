@@ -18,6 +18,7 @@ spool="${SCRATCH}/salvaged.db"
 start_broker() {
   # Only a new directory can create the znodes again.
   "${brokerd}" --format --bootstrap --id 2 --endpoints "${ensemble}" \
+    --ensemble "$(QUORATE_ENDPOINTS=${ensemble} ensemble_id)" \
     --dir "$(mktemp --directory --tmpdir="${SCRATCH}")" > /dev/null
   "${brokerd}" --format --id 1 --dir "${data}" --endpoints "${ensemble}" > /dev/null
   : > "${log}"

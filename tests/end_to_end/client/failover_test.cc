@@ -74,7 +74,7 @@ class FailoverTest : public testing::Test {
     for (BrokerId id = 1; id <= 3; ++id) {
       brokers_.push_back(
           absl::make_unique<TestBroker>(id, ensemble_.endpoints()));
-      ASSERT_EQ(brokers_.back()->Format({"--bootstrap"}), 0)
+      ASSERT_EQ(brokers_.back()->Bootstrap(), 0)
           << brokers_.back()->process().Stderr();
       brokers_.back()->Start();
     }

@@ -82,7 +82,7 @@ broker() {
   started_pids+=("${pid}")
 }
 "${BROKERD}" --format --bootstrap --dir "${SCRATCH}/b" --id 1 \
-  --endpoints "${QUORATE_ENDPOINTS}"
+  --endpoints "${QUORATE_ENDPOINTS}" --ensemble "$(ensemble_id)"
 broker b
 await 0 "" topic create events --partitions 1
 echo first > "${SCRATCH}/records"

@@ -76,7 +76,8 @@ await_output 1 links "${b}" "${a}"
   sh -c 'touch held; until [ -e release ]; do sleep 0.1; done' &
 holder=$!
 started_pids+=($!)
-"${brokerd}" --format --bootstrap --id 1 --dir broker --endpoints "${NAMES}" > /dev/null
+"${brokerd}" --format --bootstrap --id 1 --dir broker --endpoints "${NAMES}" \
+  --ensemble "$(QUORATE_ENDPOINTS=${NAMES} ensemble_id)" > /dev/null
 "${brokerd}" --dir broker --endpoints "${NAMES}" --listen 127.0.0.1:7500 \
   --session-timeout-ms 2000 2> broker.log &
 broker=$!

@@ -84,9 +84,7 @@ expect_brokerd 3 "First check --endpoints" "${playbook[@]}" --dir real/broker-2/
   --endpoints "${second}"
 expect_brokerd 5 "${real_id}; found ${second_id}*First check --endpoints" "${playbook[@]}" \
   --dir stray --endpoints "${second}" --ensemble "${real_id}"
-# Without the id, a member that does not answer may be the real one.
-expect_brokerd 5 "127.0.0.1:1 is not known*--ensemble" "${playbook[@]}" --dir stray \
-  --endpoints "${second},127.0.0.1:1"
+expect_brokerd 5 "needs --ensemble" "${playbook[@]}" --dir stray --endpoints "${second}"
 mkdir letters && touch letters/dear
 expect_brokerd 3 "found dear" "${playbook[@]}" --dir letters --endpoints "${second}"
 equal dear "$(ls letters)" "the files after a refusal"
@@ -95,8 +93,9 @@ expect 1 NoNode stat /broker --endpoints "${second}"
 expect_brokerd 0 "${real_id}" "${playbook[@]}" --dir real/broker-2/data \
   --endpoints "${real}" --ensemble "${real_id}"
 
-# The operator formats it for the second ensemble alone, without the id.
-expect_brokerd 0 "${second_id}" --format --bootstrap --dir stray --id 2 --endpoints "${second}"
+# The operator formats it for the second ensemble alone, and passes its id.
+expect_brokerd 0 "${second_id}" "${playbook[@]}" --dir stray --endpoints "${second}" \
+  --ensemble "${second_id}"
 start_broker stray "${stray}" "${second}"
 stray_pid=$!
 await 0 created topic create t --brokers "${stray}"

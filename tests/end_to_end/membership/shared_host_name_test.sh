@@ -33,9 +33,9 @@ expect 4 "${real} answers at 127.0.0.3:7400" init
 expect 0 "founding*to join ensemble ${real}*leader" status
 equal 2 "$(quorate status --json | wc --lines)" "one row for each machine"
 
-echo "a stale address may be the real ensemble, so --bootstrap needs the id"
+echo "a stale address does not stop a format that names the ensemble"
 name 3 4
-expect_format 5 "127.0.0.4:7400 is not known"
+expect_format 5 "needs --ensemble"
 expect_format 0 "${real}" --ensemble "${real}"
 
 echo "status shows both ensembles"

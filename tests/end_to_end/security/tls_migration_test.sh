@@ -38,9 +38,10 @@ start() {
 }
 
 for id in 1 2 3; do start "member-${id}"; done
+await 0 leader status
 for id in 1 2 3; do
   "${brokerd}" --format --bootstrap --id "${id}" --dir "broker-${id}" \
-    --endpoints "${QUORATE_ENDPOINTS}"
+    --endpoints "${QUORATE_ENDPOINTS}" --ensemble "$(ensemble_id)"
 done
 for id in 1 2; do start "broker-${id}"; done
 await 0 created topic create orders --replication-factor 2

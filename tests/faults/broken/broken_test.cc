@@ -266,7 +266,7 @@ size_t StoredOfOne(const std::string& breakage) {
       absl::StrCat(std::getenv("TEST_SRCDIR"), "/",
                    std::getenv("TEST_WORKSPACE"),
                    "/tests/faults/broken/brokerd_broken"));
-  EXPECT_EQ(broker.Format({"--bootstrap"}), 0) << broker.process().Stderr();
+  EXPECT_EQ(broker.Bootstrap(), 0) << broker.process().Stderr();
   broker.Start();
   unsetenv("QUORATE_BROKEN");
   EXPECT_TRUE(broker.WaitUntilReady()) << broker.process().Stderr();

@@ -33,7 +33,7 @@ class FullDiskTest : public testing::Test {
     for (BrokerId id = 1; id <= 3; ++id) {
       brokers_.push_back(
           std::make_unique<TestBroker>(id, ensemble_.endpoints()));
-      ASSERT_EQ(brokers_.back()->Format({"--bootstrap"}), 0);
+      ASSERT_EQ(brokers_.back()->Bootstrap(), 0);
     }
     auto control = faults::Control::Make(testing::TempDir() + "/2.control");
     ASSERT_TRUE(control.ok()) << control.status();

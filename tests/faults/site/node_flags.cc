@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "tests/faults/links/links.h"
@@ -52,6 +53,7 @@ std::vector<std::string> MemberFlags(Node node, const std::string& directory,
 
 std::vector<std::string> FormatFlags(Node node, const std::string& directory,
                                      const std::vector<std::string>& members,
+                                     const std::string& ensemble_id,
                                      bool bootstrap) {
   std::vector<std::string> flags = {"--format",
                                     "--dir",
@@ -59,7 +61,9 @@ std::vector<std::string> FormatFlags(Node node, const std::string& directory,
                                     "--id",
                                     absl::StrCat(node - kFirstBroker),
                                     "--endpoints",
-                                    absl::StrJoin(members, ",")};
+                                    absl::StrJoin(members, ","),
+                                    "--ensemble",
+                                    absl::BytesToHexString(ensemble_id)};
   if (bootstrap) flags.push_back("--bootstrap");
   return flags;
 }

@@ -31,6 +31,7 @@ std::vector<std::string> MemberFlags(Node node, const std::string& directory,
 // `bootstrap`: makes the znodes of a new cluster, too.
 std::vector<std::string> FormatFlags(Node node, const std::string& directory,
                                      const std::vector<std::string>& members,
+                                     const std::string& ensemble_id,
                                      bool bootstrap);
 std::vector<std::string> BrokerFlags(const std::string& directory,
                                      const Links::Place& place,

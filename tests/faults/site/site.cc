@@ -171,9 +171,10 @@ absl::Status Site::Start(Node node) {
 }
 
 absl::Status Site::FormatBroker(Node node) {
-  const tools::StartOptions options =
-      OptionsOf(node, FormatFlags(node, DataDirectoryOf(node),
-                                  MemberEndpoints(), node == kFirstBroker + 1));
+  ASSIGN_OR_RETURN(const auto member, LookAtMember(Members().front()));
+  const tools::StartOptions options = OptionsOf(
+      node, FormatFlags(node, DataDirectoryOf(node), MemberEndpoints(),
+                        member.ensemble_id(), node == kFirstBroker + 1));
   return links_->StartIn(
       node, [&] { return ChildProcess::Run(options, kFormatPatience); });
 }

@@ -10,9 +10,11 @@
 #include "absl/memory/memory.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "coord/base/status_macros.h"
+#include "coord/client/admin.h"
 #include "tools/cluster/port.h"
 #include "tools/common/failure.h"
 #include "tools/drill/processes.h"
@@ -33,12 +35,18 @@ absl::StatusOr<std::unique_ptr<BrokerStage>> BrokerStage::Make(
 }
 
 absl::Status BrokerStage::Format(const std::vector<std::string>& endpoints) {
+  // The drill has just founded this ensemble, so it can trust the answer.
+  ASSIGN_OR_RETURN(const auto admin,
+                   client::AdminClient::Create({.endpoints = endpoints}));
+  ASSIGN_OR_RETURN(const auto members, admin->Members());
   for (const int id : Ids()) {
     const uint64_t key = static_cast<uint64_t>(id);
     ASSIGN_OR_RETURN(const std::string home, processes_.Home(key));
     std::vector<std::string> arguments = {
         "--format",       "--dir",       absl::StrCat(home, "/data"),  "--id",
         absl::StrCat(id), "--endpoints", absl::StrJoin(endpoints, ",")};
+    arguments.push_back("--ensemble=" +
+                        absl::BytesToHexString(members.ensemble_id()));
     if (id == 1) arguments.push_back("--bootstrap");
     RETURN_IF_ERROR(processes_.Run(key, brokerd_, arguments));
   }
