@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -9,9 +10,12 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/strip.h"
 #include "coord/base/status_macros.h"
+#include "coord/runtime/hex.h"
 #include "coord/runtime/host_port.h"
 #include "coord/runtime/tls/credentials.h"
 #include "tools/cluster/cluster_ensembles.h"
@@ -26,10 +30,19 @@ namespace {
 
 using Addresses = std::vector<std::string>;
 
+constexpr char kParentVariable[] = "QUORATE_PARENT_ENSEMBLE";
+
 std::optional<std::string> Variable(const char* name) {
   const char* value = std::getenv(name);
   if (value == nullptr) return std::nullopt;
   return value;
+}
+
+// Follows the ensemble's id in kParentVariable.
+std::string ListOfVariables(const DestinationOptions& given) {
+  return absl::StrCat(";", given.endpoints_variable.value_or(""), ";",
+                      given.brokers_variable.value_or(""), ";",
+                      given.directory_variable.value_or(""));
 }
 
 // Returns each address once.
@@ -89,6 +102,9 @@ void ChooseSettings(const DestinationOptions& given, Destination& to) {
   to.members = variable("QUORATE_ENDPOINTS", given.endpoints_variable);
   to.brokers = variable("QUORATE_BROKERS", given.brokers_variable);
   to.directory = variable("QUORATE_DIR", given.directory_variable);
+  absl::string_view id = given.parent_variable;
+  if (absl::ConsumeSuffix(&id, ListOfVariables(given)))
+    to.parent_ensemble = HexToBytes(id);
 }
 
 void FindMembers(const DestinationOptions& given, Destination& to) {
@@ -185,6 +201,14 @@ void DestinationOptions::ReadVariables() {
                    Variable("QUORATE_TLS_KEY").value_or(""),
                    Variable("QUORATE_TLS_CA").value_or("")};
   tls_variables.roles = Variable("QUORATE_TLS_ROLES").value_or("");
+  parent_variable = Variable(kParentVariable).value_or("");
+}
+
+std::map<std::string, std::optional<std::string>>
+DestinationOptions::VariablesForChild(const std::string& ensemble_id) const {
+  if (endpoints.empty() && brokers.empty() && directory.empty()) return {};
+  return {{kParentVariable,
+           absl::BytesToHexString(ensemble_id) + ListOfVariables(*this)}};
 }
 
 std::string DestinationOptions::Flags() const {

@@ -6,6 +6,7 @@
 #ifndef QUORATE_TOOLS_QUORATE_DESTINATION_H_
 #define QUORATE_TOOLS_QUORATE_DESTINATION_H_
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -33,8 +34,14 @@ struct DestinationOptions {
   std::optional<std::string> directory_variable = {};
   // QUORATE_TLS_CERT, QUORATE_TLS_KEY and QUORATE_TLS_CA.
   TlsFiles tls_variables = {};
+  std::string parent_variable = {};  // QUORATE_PARENT_ENSEMBLE
 
   void ReadVariables();
+  // A command under lock, elect or process inherits the variables that a flag
+  // has overridden. These bind it to `ensemble_id` until it changes one of
+  // those.
+  std::map<std::string, std::optional<std::string>> VariablesForChild(
+      const std::string& ensemble_id) const;
 
   // The flags above, quoted, and each after a space. A printed command ends in
   // them, so that it goes where this one went.
@@ -75,6 +82,8 @@ struct Destination {
   // The first of --dir and QUORATE_DIR, for a command for a local cluster.
   absl::StatusOr<std::string> local_cluster;
 
+  // The id that VariablesForChild() has bound this command to, or "".
+  std::string parent_ensemble = {};
   std::string pin_file = {};
   absl::StatusOr<client::Pin> pin = client::Pin();
   // The id of the ensemble in `directory`, or "" if that is unknown.

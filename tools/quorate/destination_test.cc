@@ -87,6 +87,22 @@ TEST_F(DestinationTest, AVariableThatHoldsNoClusterNamesNothing) {
   EXPECT_THAT(Resolve().broker_addresses.value(), ElementsAre());
 }
 
+TEST_F(DestinationTest, AParentsFlagBindsAChildThatNamesNothingItself) {
+  const std::string id(16, 'e');
+  DestinationOptions parent = given_;
+  EXPECT_THAT(parent.VariablesForChild(id), testing::IsEmpty());
+  parent.endpoints = {"b:1"};
+  given_.parent_variable = parent.VariablesForChild(id).begin()->second.value();
+  EXPECT_EQ(Resolve().parent_ensemble, id);
+  std::vector<DestinationOptions> children(4, given_);
+  children[0].directory = local_;
+  children[1].directory_variable = "other";
+  children[2].endpoints_variable = "c:1";
+  children[3].brokers_variable = "c:2";
+  for (const DestinationOptions& child : children)
+    EXPECT_EQ(ResolveDestination(child).parent_ensemble, "");
+}
+
 TEST_F(DestinationTest, OnlyFlagsAreRepeated) {
   EXPECT_EQ(given_.Flags(), "");
   given_.endpoints = {"a:1", "b:1"};

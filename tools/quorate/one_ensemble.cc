@@ -87,6 +87,10 @@ absl::StatusOr<std::string> FindOneEnsemble(const Destination& destination,
       {"the pin file " + pin_file,
        "reset the pin if its ensemble was replaced: rm " + QuoteWord(pin_file)},
       {pin.ensemble_id}, names));
+  RETURN_IF_ERROR(
+      AddName({"a flag of the quorate that has started this command",
+               "pass this one its own --dir, --endpoints or --brokers"},
+              {destination.parent_ensemble}, names));
   RETURN_IF_ERROR(AddName(NameOf(directory), {local_id}, names));
   RETURN_IF_ERROR(AddName({"the declaration", "use another declaration"},
                           {evidence.declaration}, names));

@@ -138,8 +138,9 @@ bool CommandJobs::WasJobSignalled(bool is_worker_stopping) {
 absl::StatusOr<AttemptEnd> CommandJobs::Run(const Job& job) {
   if (interrupt_->HasCome()) return absl::CancelledError();
   ASSIGN_OR_RETURN(const Fd input, FileInMemory(job.record.record.value));
-  const absl::Status started =
-      command_.Start(VariablesOf(job, console_), input.get());
+  GuardedCommand::Variables variables = VariablesOf(job, console_);
+  variables.insert(variables_.begin(), variables_.end());
+  const absl::Status started = command_.Start(variables, input.get());
   RETURN_IF_ERROR(command_.CheckGuard());
   if (!started.ok()) return UsageError(started.message());
   if (job.attempt > 1 && MoveTo(job.record, last_repeated_)) ++repeated_;

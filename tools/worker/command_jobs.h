@@ -43,6 +43,10 @@ class CommandJobs final : public JobHandler {
   absl::Status Prepare(const std::string& database, const std::string& group);
   // Call it before the first job. `interrupt` must outlive the last one.
   void StopAt(const Interrupt& interrupt) { interrupt_ = &interrupt; }
+  // Every job gets these, beside the variables of its message.
+  void SetVariables(GuardedCommand::Variables variables) {
+    variables_ = std::move(variables);
+  }
   // From now on, an outage of the dead letter queue does not stop the worker.
   void WaitForQueue() { waits_for_queue_ = true; }
   // Lets what the last job has left finish, before the destructor kills it.
@@ -69,6 +73,7 @@ class CommandJobs final : public JobHandler {
   const JobPolicy policy_;
   std::unique_ptr<JobLocks> locks_;
   GuardedCommand command_;
+  GuardedCommand::Variables variables_;
   const Interrupt* interrupt_ = nullptr;
   bool waits_for_queue_ = false;
   pid_t signalled_launcher_ = 0;

@@ -46,6 +46,25 @@ unset QUORATE_DIR
 expect 4 "omit --dir, or omit --endpoints" delete /config --dir practice \
   --endpoints "${member[real]}"
 
+echo "a command under lock, elect or process follows no overridden variable"
+under=(lock /job --dir practice -- "${QUORATE}")
+refusal="started this command*its own --dir*"
+for variable in QUORATE_DIR=real "QUORATE_ENDPOINTS=${member[real]}"; do
+  export "${variable?}"
+  expect 4 "${refusal}unset ${variable%=*}" "${under[@]}" delete /config
+  expect 4 "${refusal}unset ${variable%=*}" "${under[@]}" topic delete orders
+  expect 0 real "${under[@]}" get /config --dir real
+  expect 0 real elect /chief --dir real -- "${QUORATE}" get /config
+  unset "${variable%=*}"
+done
+QUORATE_DIR=real expect 4 "${refusal}" "${under[@]}" cluster down
+QUORATE_BROKERS=${broker[real]} expect 4 "${refusal}" "${under[@]}" topic delete orders
+expect 0 real lock /job --dir practice -- env QUORATE_DIR=real "${QUORATE}" get /config
+expect 0 "" topic create jobs --dir practice
+expect 0 "" produce jobs --file line --dir practice
+QUORATE_DIR=real expect 1 "${refusal}" process jobs --dir practice --group g --db jobs.db \
+  --attempts 1 --until-end -- "${QUORATE}" produce orders
+
 echo "a pin file is one more name"
 expect 0 real get /config --dir real --pin-file "real pin"
 for command in "member can-stop 1" "snapshot take" "member resume --rejoin"; do

@@ -224,14 +224,15 @@ absl::StatusOr<broker::SharedPin::Store> NewPinStore(const Context& context) {
 // clients find. Fails with WrongEnsemble if the command's names disagree.
 absl::Status PreparePin(const Context& context, broker::ClientOptions probe) {
   const Destination& to = context.destination();
-  ASSIGN_OR_RETURN(const std::string local_id, to.directory_ensemble);
+  ASSIGN_OR_RETURN(std::string named_id, to.directory_ensemble);
+  if (named_id.empty()) named_id = to.parent_ensemble;
   EnsembleEvidence evidence;
   // The pin would refuse them too, but could not say what to unset.
-  if (!local_id.empty() && to.brokers.IsSet() && !to.brokers.is_local) {
+  if (!named_id.empty() && to.brokers.IsSet() && !to.brokers.is_local) {
     ASSIGN_OR_RETURN(probe.bootstrap, to.broker_addresses);
     probe.ensemble_id.clear();
     probe.call_timeout_ms = client::kCensusWaitMs;
-    evidence.brokers = AskBrokersForEnsemble(std::move(probe), local_id)
+    evidence.brokers = AskBrokersForEnsemble(std::move(probe), named_id)
                            .Ensembles(/*needs_all=*/true);
   }
   broker::SharedPin& pin = *context.options().broker_pin;

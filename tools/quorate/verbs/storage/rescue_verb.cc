@@ -90,6 +90,7 @@ absl::StatusOr<Place> FindPlace(Context& context,
     return Place{options.directory, std::nullopt};
   }
   const absl::StatusOr<std::string> directory = context.Directory();
+  if (KindOf(directory.status()) == "Pinned") return directory.status();
   if (!directory.ok()) {
     return UsageError(
         "no member given; pass its DATA_DIR, or --member ID and --dir CLUSTER");
