@@ -268,9 +268,15 @@ expect 0 "2 created" undo /broker/topics/cut "${QUORATE_DIR}/member-1/data" \
 cluster_up "${SCRATCH}/bare" --members 1 > /dev/null
 bare=(--dir "${SCRATCH}/bare")
 expect 0 "new, empty topics" import "${SCRATCH}/broker.json" "${bare[@]}"
-expect 0 "" deleteall /broker/topics/wide "${bare[@]}"
+for path in /broker{,/topics{,/wide,/wide/0},/ids,/groups,/producer_ids,/controller_epoch}; do
+  expect 1 "BrokerTopics*topic delete*--force" delete "${path}" "${bare[@]}"
+  expect 1 "BrokerTopics*topic delete*--force" deleteall "${path}" "${bare[@]}"
+done
+expect 0 "" create /broker/topics/mistyped "${bare[@]}"
+expect 0 "" delete /broker/topics/mistyped "${bare[@]}"
+expect 0 "" deleteall /broker/topics/wide --force "${bare[@]}"
 expect 0 "new, empty topics" import "${SCRATCH}/broker.json" "${bare[@]}"
-expect 0 "" deleteall /broker/controller_epoch "${bare[@]}"
+expect 0 "" deleteall /broker/controller_epoch --force "${bare[@]}"
 expect 0 "1 created" undo /broker/controller_epoch \
   "${SCRATCH}/bare/member-1/data" "${bare[@]}"
 expect 0 "" cluster down "${bare[@]}"

@@ -62,7 +62,7 @@ expect 0 "" topic delete deleted
 await_no_file "${data}/data/deleted-0.checkpoint"
 expect 5 "a broker is running" broker salvage "${data}" --dlq "${spool}"
 stop_broker
-expect 0 "" deleteall /broker --endpoints "${ensemble}"
+expect 0 "" deleteall /broker --force --endpoints "${ensemble}"
 start_broker
 await_text "${log}" 'aside" topic="orders" partition=0 start_offset=0 end_offset=5'
 stop_broker
@@ -105,7 +105,7 @@ expect 2 "outside of" broker salvage "${data}" --dlq "${data}/salvaged.db"
 expect 5 "expected a broker's directory" broker salvage "${disk}" --dlq "${spool}"
 
 # --- Salvage keeps the order if one replica has lost its start ------------------
-expect 0 "" deleteall /broker --endpoints "${ensemble}"
+expect 0 "" deleteall /broker --force --endpoints "${ensemble}"
 data="${SCRATCH}/longer"
 spool="${SCRATCH}/ordered.db"
 start_broker

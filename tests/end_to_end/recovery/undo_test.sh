@@ -150,6 +150,6 @@ quorate export /big --timeout 1m | cmp - big.json || fail "/big differs"
 # An application's own /broker is ordinary data.
 printf 'create /broker\ncreate /broker/topics\ncreate /broker/topics/a b\n' |
   quorate > /dev/null
-quorate deleteall /broker
+quorate deleteall /broker --force
 expect 0 "3 created" undo /broker "${data}"
 report

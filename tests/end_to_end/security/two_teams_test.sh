@@ -48,8 +48,8 @@ acl set /${other}/db world:anyone:cdrwa
 acl set / world:anyone:cdrwa
 quota delete /${other}
 quota delete /${team}
-deleteall /broker
-deleteall /broker/topics/orders
+deleteall /broker --force
+deleteall /broker/topics/orders --force
 create /broker/topics/planted
 EOF
 done
@@ -65,7 +65,7 @@ expect 1 "found monitor:prometheus" ls / "${tls[@]}"
 expect 1 "found monitor:prometheus" consume orders --until-end "${tls[@]}"
 
 echo "an adoption that has to create /broker protects it too"
-expect 0 "" deleteall /broker
+expect 0 "" deleteall /broker --force
 expect 0 "" snapshot save without-brokers
 quorate cluster down > /dev/null
 logs=${QUORATE_DIR}/broker-1/data QUORATE_DIR=${SCRATCH}/restored

@@ -27,6 +27,7 @@
 #include "tools/quorate/verbs/tree/create_request.h"
 #include "tools/quorate/verbs/tree/delete_tree.h"
 #include "tools/quorate/verbs/tree/ensure_znode.h"
+#include "tools/quorate/verbs/tree/topic_guard.h"
 #include "tools/quorate/verbs/tree/znode_version.h"
 #include "tools/quorate/verbs/verbs.h"
 
@@ -290,6 +291,7 @@ struct DeleteOptions {
   std::string path;
   std::optional<int64_t> version;
   bool recursive = false;
+  bool force = false;
 };
 
 absl::Status RunDelete(Context& context, const DeleteOptions& options) {
@@ -299,6 +301,8 @@ absl::Status RunDelete(Context& context, const DeleteOptions& options) {
   }
   ASSIGN_OR_RETURN(const int32_t version,
                    ExpectedZnodeVersion(options.version));
+  if (!options.force)
+    RETURN_IF_ERROR(CheckBrokersCanSpare(context, options.path));
   client::Write write = client::DeleteRecursive{options.path};
   if (!options.recursive) {
     write = client::Delete{.path = options.path, .version = version};
@@ -328,6 +332,7 @@ absl::Status RunDelete(Context& context, const DeleteOptions& options) {
 }
 
 void AddDelete(CommandLine& line, Context& context) {
+  constexpr char kForceHelp[] = "also delete a znode that brokers depend on";
   auto options = std::make_shared<DeleteOptions>();
   line.AddVerb("delete", "delete a znode")
       .Positional("PATH", &options->path, "the znode")
@@ -336,6 +341,7 @@ void AddDelete(CommandLine& line, Context& context) {
       .Flag("-r,--recursive", &options->recursive,
             "also delete all descendants: atomically up to 100,000 znodes, and "
             "in steps above that")
+      .Flag("--force", &options->force, kForceHelp)
       .Alias("del")
       .Alias("rm")
       .Example("quorate delete /jobs/job-0000000007")
@@ -345,6 +351,7 @@ void AddDelete(CommandLine& line, Context& context) {
   all->recursive = true;
   line.AddVerb("deleteall", "the same as delete --recursive")
       .Positional("PATH", &all->path, "the root of the subtree")
+      .Flag("--force", &all->force, kForceHelp)
       .Example("quorate deleteall /jobs")
       .Does([all, &context] { return RunDelete(context, *all); });
 }
