@@ -11,7 +11,10 @@ has_registered() { [[ "$(quorate ls /broker/ids | xargs)" == "$1" ]]; }
 
 cluster_up "${QUORATE_DIR}" --members 1 --brokers 2 \
   --brokerd-flag --session-timeout-ms=4000 > /dev/null
-await 0 "2 replicas each" topic create two
+await 0 "" controller show
+said=$(quorate topic create two 2>&1)
+[[ "${said}" == *"2 replicas each"* && "${said}" != *warning* ]] ||
+  fail "with all brokers of a local cluster: ${said}"
 first=$(quorate broker list --json | json_field address | head --lines=1)
 quorate cluster up --brokers 3 > /dev/null
 quorate cluster kill broker-2 > /dev/null
@@ -24,10 +27,10 @@ expect 1 "factor of 3*--replication-factor" topic create few --json --timeout 2s
 expect 1 "factor of 2*--replication-factor" topic create few --brokers "${first}" --timeout 2s
 expect 1 TopicExists topic create two
 
-echo "an address that may be a broker's draws a warning"
+echo "outside a local cluster, more brokers may be about to start"
 expect 0 "" topic delete two
-expect 0 '{"warning":"only 1 of 2 brokers' topic create lone --json \
-  --brokers "${first},127.0.0.1:1"
+expect 0 '{"warning":"*1 instead of 3 replicas' topic create lone --json --brokers "${first}"
+expect 0 "warning: *1 instead of 3 replicas" topic create found --endpoints "$(address_of 1)"
 
 echo "it waits for them"
 quorate topic create all --timeout 2m &> "${SCRATCH}/created" &

@@ -143,22 +143,27 @@ absl::StatusOr<TopicState> CreateWithDefaultReplicas(
   }
 }
 
-// A listed address may be that of a broker that has never registered.
+// Brokers that have never registered are unknown, except in a local cluster.
 void WarnOfFewReplicas(const Context& context, const std::string& name,
                        const broker::TopicConfig& config) {
-  const auto& listed = context.destination().broker_addresses;
-  const size_t known = listed.ok() ? listed->size() : 0;
-  const size_t wanted = std::min(known, kDefaultReplicas);
+  const Destination& to = context.destination();
+  size_t wanted = kDefaultReplicas;
+  if (to.directory.IsSet() && (!to.brokers.IsSet() || to.brokers.is_local)) {
+    const auto cluster = LoadCluster(to.directory.value);
+    if (cluster.ok())
+      wanted = std::min(wanted, cluster->BrokerAddresses().size());
+  }
   const auto replicas = static_cast<size_t>(config.replication_factor);
   if (replicas >= wanted) return;
   context.console().Warn(absl::StrCat(
-      "only ", replicas, " of ", known, " brokers are registered, so ", name,
-      " has ", replicas, " instead of ", wanted, " replicas permanently",
+      "too few brokers are registered, so ", name, " has ", replicas,
+      " instead of ", wanted, " replicas permanently",
       config.min_insync_replicas == config.replication_factor
           ? ", and rejects writes with acks=all while one of them is down"
           : "",
       ". To get more replicas, start all brokers (quorate broker list), then "
-      "delete the topic and create it again"));
+      "delete the topic and create it again. If that number is meant, pass "
+      "--replication-factor"));
 }
 
 absl::Status RunCreate(Context& context, const CreateOptions& options) {
