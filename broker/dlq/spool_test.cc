@@ -431,6 +431,29 @@ TEST_F(SpoolTest, AReadOnlySpoolIsRefusedAndGetsNoSideFiles) {
   EXPECT_FALSE(std::filesystem::exists(path_ + "-shm"));
 }
 
+TEST_F(SpoolTest, NoCheckpointRunsWhileAnotherConnectionCanWrite) {
+  const auto db =
+      Sqlite::Open(path_, {1, 1, "CREATE TABLE t (x)"}, true).value();
+  const auto other = Sqlite::Open(path_, {1, 1}, false).value();
+  const uintmax_t size = std::filesystem::file_size(path_);
+  EXPECT_TRUE(other->Transaction([&] { return db->Checkpoint(); }).ok());
+  EXPECT_EQ(std::filesystem::file_size(path_), size);
+  EXPECT_TRUE(db->Checkpoint().ok());
+  EXPECT_GT(std::filesystem::file_size(path_), size);
+  EXPECT_TRUE(other->Execute("INSERT INTO t VALUES (1)").ok());
+}
+
+TEST_F(SpoolTest, ALongLogIsCopiedByOurCheckpointAndNotBySqlitesOwn) {
+  const auto db =
+      Sqlite::Open(path_, {1, 1, "CREATE TABLE t (x)"}, true).value();
+  for (int i = 0; i < 20; ++i)
+    ASSERT_TRUE(db->Execute("INSERT INTO t VALUES (zeroblob(1000000))").ok());
+  EXPECT_LT(std::filesystem::file_size(path_ + "-wal"), 6'000'000u);
+  auto pages = db->Prepare("PRAGMA wal_autocheckpoint").value();
+  ASSERT_TRUE(pages.Step().value());
+  EXPECT_EQ(pages.Int(0), 0);
+}
+
 TEST_F(SpoolTest, NothingWritesToAMovedDatabase) {
   // Without a checkpoint, the table is only in the log.
   auto db = Sqlite::Open(path_, {1, 1, "CREATE TABLE t (x)"}, true).value();

@@ -31,6 +31,7 @@ namespace {
 // How long a writer waits for another process.
 constexpr int kBusyMs = 10'000;
 constexpr int kBusyPauseMs = 10;
+constexpr int kCheckpointPages = 1'000;  // as in SQLite's automatic checkpoint
 
 absl::Status Error(absl::StatusCode code, const char* kind,
                    absl::string_view message) {
@@ -144,7 +145,11 @@ std::optional<std::string> Sqlite::Statement::OptionalText(int column) const {
 Sqlite::Sqlite(std::string path, sqlite3* handle)
     : path_(std::move(path)), handle_(handle) {}
 
-Sqlite::~Sqlite() { sqlite3_close(handle_); }
+// The last connection to close copies the log, with the settings of SetUp().
+Sqlite::~Sqlite() {
+  lock_holder_.reset();
+  sqlite3_close(handle_);
+}
 
 std::string Sqlite::WalPath() const {
   return sqlite3_filename_wal(sqlite3_db_filename(handle_, "main"));
@@ -210,6 +215,15 @@ absl::StatusOr<std::unique_ptr<Sqlite>> Sqlite::Open(const std::string& path,
   }
   RETURN_IF_ERROR(CheckWritable(sqlite3_db_filename(handle, "main")));
   sqlite3_busy_timeout(handle, kBusyMs);
+  // This replaces the automatic checkpoint, which takes no write lock.
+  sqlite3_wal_hook(
+      handle,
+      [](void* self, sqlite3*, const char*, int pages) {
+        if (pages >= kCheckpointPages)
+          static_cast<Sqlite*>(self)->Checkpoint().IgnoreError();
+        return SQLITE_OK;
+      },
+      db.get());
   const absl::Status status = db->SetUp(schema, create);
   if (!status.ok()) return status;
   return db;
@@ -315,12 +329,33 @@ absl::Status Sqlite::Transaction(const std::function<absl::Status()>& body) {
   return CheckNotMoved();
 }
 
+// This connection has no busy timeout, so it never waits for a writer.
+absl::Status Sqlite::TakeCheckpointLock() {
+  if (lock_holder_ == nullptr) {
+    sqlite3* handle = nullptr;
+    const int code =
+        sqlite3_open_v2(sqlite3_db_filename(handle_, "main"), &handle,
+                        SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX, nullptr);
+    std::unique_ptr<Sqlite> opened(new Sqlite(path_, handle));
+    if (code != SQLITE_OK) return opened->ErrorOf(code);
+    lock_holder_ = std::move(opened);
+  }
+  return lock_holder_->Execute("BEGIN IMMEDIATE");
+}
+
+// Before SQLite 3.51.3, a write beside a checkpoint can damage the file. The
+// mode FULL is no remedy: it waits for readers, and goes on without the write
+// lock if that is taken.
 absl::Status Sqlite::Checkpoint() {
   // After a move, the index of the log may belong to another database.
   RETURN_IF_ERROR(CheckNotMoved());
-  const int code = sqlite3_wal_checkpoint(handle_, "main") & 0xff;
-  const bool is_in_use = code == SQLITE_BUSY || code == SQLITE_LOCKED;
-  return code == SQLITE_OK || is_in_use ? absl::OkStatus() : ErrorOf(code);
+  absl::Status status = TakeCheckpointLock();
+  if (status.ok()) {
+    const int code = sqlite3_wal_checkpoint(handle_, "main");
+    if (code != SQLITE_OK) status = ErrorOf(code);
+    status.Update(lock_holder_->Execute("ROLLBACK"));
+  }
+  return client::IsError(status, "Busy") ? absl::OkStatus() : status;
 }
 
 bool Sqlite::IsInTransaction() const {

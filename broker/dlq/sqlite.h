@@ -84,8 +84,8 @@ class Sqlite {
   absl::Status Transaction(const std::function<absl::Status()>& body);
   bool IsInTransaction() const;
   // Copies the write-ahead log into the file, because a file that is moved
-  // leaves its log behind. A reader can prevent that, which is no error. If the
-  // file has been moved, this fails and writes nothing.
+  // leaves its log behind. A reader or a writer can prevent that, which is no
+  // error. If the file has been moved, this fails and writes nothing.
   absl::Status Checkpoint();
   // Rows that the last statement has changed.
   int64_t Changes() const;
@@ -99,6 +99,7 @@ class Sqlite {
   // Whether the schema has yet to be created. Only reads.
   absl::StatusOr<bool> CheckSchema(const Schema& schema, bool create);
   absl::Status UseWal();
+  absl::Status TakeCheckpointLock();
   absl::Status CheckNotMoved() const;
   std::string WalPath() const;
   std::string WalAdvice() const;
@@ -106,6 +107,8 @@ class Sqlite {
 
   const std::string path_;
   sqlite3* handle_;
+  // A second connection, which holds the write lock during a checkpoint.
+  std::unique_ptr<Sqlite> lock_holder_;
 };
 
 }  // namespace quorate::broker

@@ -226,8 +226,7 @@ JobRunner::Delay JobRunner::Fail(const Job& job, broker::JobLedger& ledger,
   return std::nullopt;
 }
 
-// Before SQLite 3.51.3, a checkpoint beside another process's write can
-// damage the database, so an idle worker starts none.
+// A checkpoint holds up the other workers' writes, so an idle one starts none.
 absl::Status JobRunner::CheckpointOwnChanges() {
   broker::Sqlite& db = processor_.db();
   ASSIGN_OR_RETURN(auto row, db.Prepare("SELECT total_changes()"));
