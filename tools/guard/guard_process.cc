@@ -115,6 +115,14 @@ Launch LaunchCommand(GuardPlan& plan, std::string& environment, Fd input) {
   return {getpid(), pid, error};
 }
 
+bool HasSignalToEnd() {
+  sigset_t pending;
+  sigpending(&pending);
+  return sigismember(&pending, SIGTERM) == 1 ||
+         sigismember(&pending, SIGINT) == 1 ||
+         sigismember(&pending, SIGHUP) == 1;
+}
+
 // Runs one command to its end. Returns false if quorate has ended.
 bool ServeRequest(GuardPlan& plan) {
   std::signal(SIGCHLD, SIG_IGN);  // The kernel reaps orphans while we wait.
@@ -123,7 +131,8 @@ bool ServeRequest(GuardPlan& plan) {
   poll(&request, 1, -1);
   if ((request.revents & POLLHUP) != 0) return false;
   std::signal(SIGCHLD, SIG_DFL);
-  if (ReapChildren()) _exit(0);  // A new launcher takes the request.
+  // A new launcher takes the request. Only the first one can have a terminal.
+  if (ReapChildren() || (plan.has_own_session && HasSignalToEnd())) _exit(0);
   std::string environment;
   int input_fd = -1;
   if (!TransferRequest(Transfer::kReceive, plan.socket, environment, input_fd))
@@ -131,12 +140,13 @@ bool ServeRequest(GuardPlan& plan) {
   Launch launch = LaunchCommand(plan, environment, Fd(input_fd));
   if (!TransferValue(Transfer::kSend, plan.socket, launch)) return false;
   if (launch.error != 0) return true;
-  int status = 0;
+  CommandEnd end;
   for (pid_t ended = 0; ended != launch.command;) {
-    ended = wait(&status);
+    ended = wait(&end.wait_status);
     if (ended < 0) return false;
   }
-  return TransferValue(Transfer::kSend, plan.socket, status);
+  end.is_launcher_signalled = HasSignalToEnd();
+  return TransferValue(Transfer::kSend, plan.socket, end);
 }
 
 // Returns the launcher's pid, or -1.
@@ -212,10 +222,10 @@ std::optional<Launch> RequestLaunch(int socket, std::string environment,
   return launch;
 }
 
-std::optional<int> ReceiveWaitStatus(int socket) {
-  int status = 0;
-  if (!TransferValue(Transfer::kReceive, socket, status)) return std::nullopt;
-  return status;
+std::optional<CommandEnd> ReceiveCommandEnd(int socket) {
+  CommandEnd end;
+  if (!TransferValue(Transfer::kReceive, socket, end)) return std::nullopt;
+  return end;
 }
 
 }  // namespace quorate::tools

@@ -7,7 +7,9 @@
 //
 // The launcher starts one command for each request. If a command has left
 // processes, the next request goes to a new launcher, and the guard inherits
-// them. A launcher's descendants thus always belong to the latest command.
+// them. A launcher's descendants thus always belong to the latest command. A
+// worker's launcher is also replaced after a signal to end, which would stay
+// pending, and count against every later command.
 //
 // The guard has its own session, so it survives a signal for quorate's process
 // group. It kills all its descendants when quorate or the launcher is killed.
@@ -36,6 +38,13 @@ struct Launch {
   int error = 0;  // the errno of fork or exec
 };
 
+struct CommandEnd {
+  int wait_status = 0;
+  // Whether the launcher has been told to end. Under gVisor, /proc does not
+  // show that.
+  bool is_launcher_signalled = false;
+};
+
 // Call it in a forked child of `parent`, which must have had a single thread.
 [[noreturn]] void RunGuard(pid_t parent, GuardPlan plan);
 
@@ -43,8 +52,8 @@ struct Launch {
 // ended. Each entry of `environment` ends with a zero byte.
 std::optional<Launch> RequestLaunch(int socket, std::string environment,
                                     int input_fd);
-// Waits for the end of a launched command, and returns its wait status.
-std::optional<int> ReceiveWaitStatus(int socket);
+// Waits for the end of a launched command.
+std::optional<CommandEnd> ReceiveCommandEnd(int socket);
 
 }  // namespace quorate::tools
 

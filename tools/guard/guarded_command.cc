@@ -109,6 +109,7 @@ absl::Status GuardedCommand::Start(const Variables& variables, int input_fd) {
   }
   launch_ = *launch;
   exit_code_.reset();
+  was_signalled_ = false;
   if (launch_.error == 0) return absl::OkStatus();
   return SystemError("cannot run " + program_, launch_.error);
 }
@@ -116,9 +117,10 @@ absl::Status GuardedCommand::Start(const Variables& variables, int input_fd) {
 std::optional<int> GuardedCommand::Await(absl::Duration timeout) {
   ReapChildren();  // As PID 1, this process inherits a container's orphans.
   if (exit_code_ || AwaitEvents(socket_, timeout) == 0) return exit_code_;
-  const std::optional<int> received = ReceiveWaitStatus(socket_.get());
-  if (!received) OnGuardLost();
-  const int status = received.value_or(W_EXITCODE(0, SIGKILL));
+  const std::optional<CommandEnd> end = ReceiveCommandEnd(socket_.get());
+  if (!end) OnGuardLost();
+  const int status = end ? end->wait_status : W_EXITCODE(0, SIGKILL);
+  was_signalled_ = end && end->is_launcher_signalled;
   was_killed_ = WIFSIGNALED(status);
   exit_code_ = was_killed_ ? 128 + WTERMSIG(status) : WEXITSTATUS(status);
   return exit_code_;
@@ -141,7 +143,8 @@ bool GuardedCommand::IsBeingKilled() {
 
 // The launcher blocks all signals, so they stay pending there.
 bool GuardedCommand::WasSignalled() const {
-  return IsPending(launch_.launcher, {SIGTERM, SIGINT, SIGHUP}).value_or(false);
+  return was_signalled_ ||
+         IsPending(launch_.launcher, {SIGTERM, SIGINT, SIGHUP}).value_or(false);
 }
 
 pid_t GuardedCommand::FindProcess(Daemons daemons) {

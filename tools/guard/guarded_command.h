@@ -52,9 +52,7 @@ class GuardedCommand {
   // Whether it has got SIGKILL, but not yet ended. A large process dies slowly.
   bool IsBeingKilled();
   // Whether a supervisor has told all processes to end, and not only this one.
-  // That stays true for later runs, until they get a new launcher.
   bool WasSignalled() const;
-  pid_t launcher() const { return launch_.launcher; }
   // Returns a living process of the latest run, even one of another user, or 0.
   // A daemon is one that has started a session of its own.
   pid_t FindProcess(Daemons daemons);
@@ -89,6 +87,7 @@ class GuardedCommand {
   Launch launch_;
   std::optional<int> exit_code_;
   bool was_killed_ = false;
+  bool was_signalled_ = false;  // as the launcher reported with the exit code
 };
 
 }  // namespace quorate::tools

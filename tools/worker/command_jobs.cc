@@ -125,16 +125,6 @@ void CommandJobs::AwaitEnd(const Job& job) {
   absl::SleepFor(kSignalLag);
 }
 
-// The launcher's signal stays pending for good. So unless the worker has one
-// too, it counts only against the first job that meets it.
-bool CommandJobs::WasJobSignalled(bool is_worker_stopping) {
-  if (is_worker_stopping)
-    return !CanFindDescendants() || command_.WasSignalled();
-  const pid_t launcher = command_.launcher();
-  return command_.WasSignalled() &&
-         std::exchange(signalled_launcher_, launcher) != launcher;
-}
-
 absl::StatusOr<AttemptEnd> CommandJobs::Run(const Job& job) {
   if (interrupt_->HasCome()) return absl::CancelledError();
   ASSIGN_OR_RETURN(const Fd input, FileInMemory(job.record.record.value));
@@ -147,7 +137,8 @@ absl::StatusOr<AttemptEnd> CommandJobs::Run(const Job& job) {
   AwaitEnd(job);
   AttemptEnd end = {.is_worker_stopping = interrupt_->HasCome(),
                     .drains = policy_.drain.has_value()};
-  end.was_signalled = WasJobSignalled(end.is_worker_stopping);
+  end.was_signalled = command_.WasSignalled() ||
+                      (end.is_worker_stopping && !CanFindDescendants());
   const bool is_dying = !command_.Poll() && command_.IsBeingKilled();
   end.exit_code = is_dying ? 128 + SIGKILL : command_.Poll();
   RETURN_IF_ERROR(command_.CheckGuard());

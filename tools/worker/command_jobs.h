@@ -65,7 +65,6 @@ class CommandJobs final : public JobHandler {
  private:
   // Returns when the command has ended, or must be stopped.
   void AwaitEnd(const Job& job);
-  bool WasJobSignalled(bool is_worker_stopping);
 
   const Console& console_;
   const std::vector<std::string> words_;
@@ -76,7 +75,6 @@ class CommandJobs final : public JobHandler {
   GuardedCommand::Variables variables_;
   const Interrupt* interrupt_ = nullptr;
   bool waits_for_queue_ = false;
-  pid_t signalled_launcher_ = 0;
   int64_t repeated_ = 0;
   // The offsets of each partition's latest such messages.
   std::map<int32_t, int64_t> last_repeated_;

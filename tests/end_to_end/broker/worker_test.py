@@ -309,10 +309,9 @@ class WorkerTest(unittest.TestCase):
 
     def test_a_job_that_is_signalled_before_its_worker_runs_again(self) -> None:
         self.send(b"a\nb\nc\n")
-        # What a's repeat leaves behind gives b a new launcher, which c keeps.
         worker, _ = self.start(
             "job=$(cat)$QUORATE_MESSAGE_ATTEMPT; echo $job >> log;"
-            "case $job in a2) sleep 600 & exit ;; b2 | c1) exit ;; esac;"
+            "case $job in a2 | b2 | c1) exit ;; esac;"
             "trap 'exit 0' TERM; : > ready; while :; do sleep 0.05; done",
             "--until-end")
 
@@ -330,6 +329,19 @@ class WorkerTest(unittest.TestCase):
         self.assertEqual(worker.wait(timeout=60), 0)
         self.assertEqual((self.folder / "log").read_text().split(),
                          ["a1", "a2", "b1", "b2", "c1"])
+
+    def test_a_signal_counts_where_proc_does_not_show_it(self) -> None:
+        self.send(b"a\n")
+        # As under gVisor, the launcher's status has no lines for signals.
+        status = "/proc/$PPID/status"
+        script = (f"grep -Ev '^(Sig|Shd)' {status} > status;"
+                  f"mount --bind status {status} || exit;"
+                  "echo $QUORATE_MESSAGE_ATTEMPT >> attempts;"
+                  "[ $QUORATE_MESSAGE_ATTEMPT = 2 ] || kill $PPID")
+        subprocess.run(["unshare", "--map-root-user", "--mount", QUORATE,
+                        *self.process, "--until-end", "--", "sh", "-c", script],
+                       cwd=self.folder, timeout=120, check=True)
+        self.assertEqual((self.folder / "attempts").read_text(), "1\n2\n")
 
     def test_giving_up_and_replaying_one_dead_letter(self) -> None:
         self.send(b"a\nb\nc\n")
