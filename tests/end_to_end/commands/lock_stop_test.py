@@ -183,6 +183,17 @@ class StopTest(unittest.TestCase):
                 self.assertEqual(survivors, [])
                 self.assertEqual(exit_code == 1, cause == "lost lock")
 
+    def test_a_signal_just_after_the_commands_end_leaves_no_lock(self):
+        lock = [QUORATE, "lock", "/late"]
+        for stop_number in range(150):
+            with subprocess.Popen(
+                    [*lock, "--", "sh", "-c", "echo $$; exec sleep 3600"],
+                    stdout=subprocess.PIPE) as holder:
+                os.kill(int(holder.stdout.readline()), signal.SIGTERM)
+                time.sleep(stop_number % 30 / 10_000)
+                holder.terminate()
+            subprocess.run([*lock, "--wait", "5s", "--", "true"], check=True)
+
     def test_a_wall_clock_that_goes_back_does_not_delay_sigkill(self):
         folder = Path(tempfile.mkdtemp())
         # The layout is that of tests/faults/preload/control_block.h.
