@@ -157,12 +157,24 @@ absl::StatusOr<std::string> FindLocalCluster(const DestinationOptions& given) {
       "--dir of their cluster"));
 }
 
+// A flag does not switch QUORATE_DIR off here, because it may name a server of
+// that cluster.
+bool UsesLocalCertificates(const DestinationOptions& given,
+                           const Destination& to) {
+  if (!to.local_cluster.ok()) return false;
+  const std::string& local = *to.local_cluster;
+  const std::string members = given.endpoints.empty() && given.directory.empty()
+                                  ? given.endpoints_variable.value_or("")
+                                  : "";
+  if (!members.empty() && !AreMembersIn(members, local)) return false;
+  return !to.brokers.IsSet() || to.directory.IsSet() ||
+         given.tls_variables.empty() ||
+         AreAmong(to.brokers.value,
+                  LoadCluster(local).value_or(ClusterFile()).brokers);
+}
+
 void FindTlsFiles(const DestinationOptions& given, Destination& to) {
-  const std::string list = given.endpoints.empty() && given.directory.empty()
-                               ? given.endpoints_variable.value_or("")
-                               : "";
-  if (to.local_cluster.ok() &&
-      (list.empty() || AreMembersIn(list, *to.local_cluster))) {
+  if (UsesLocalCertificates(given, to)) {
     to.tls = LoadCluster(*to.local_cluster, storage::Copies::kTakenForRescue)
                  .value_or(ClusterFile())
                  .tls;

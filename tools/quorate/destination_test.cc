@@ -103,6 +103,55 @@ TEST_F(DestinationTest, AParentsFlagBindsAChildThatNamesNothingItself) {
     EXPECT_EQ(ResolveDestination(child).parent_ensemble, "");
 }
 
+TEST_F(DestinationTest, TakesTheCertificatesOfTheServersThatItUses) {
+  ClusterFile cluster = LoadCluster(local_).value();
+  cluster.tls = {"local.pem", "local.key", "local-ca.pem"};
+  ASSERT_TRUE(SaveCluster(local_, cluster).ok());
+  const std::string own = LoadCluster(local_).value().tls.ca;
+  ASSERT_NE(own, "");
+  const std::string gone = local_ + "/gone";
+  const TlsFiles set = {"set.pem", "set.key", "set-ca.pem"};
+  const struct {
+    DestinationOptions given;
+    std::string ca;
+  } cases[] = {
+      {{.tls_variables = set}, set.ca},
+      {{.tls = {.ca = "flag"}, .tls_variables = set}, "flag"},
+      {{.directory = local_, .tls_variables = set}, own},
+      {{.directory_variable = local_, .tls_variables = set}, own},
+      {{.endpoints = {"a:1"},
+        .directory_variable = local_,
+        .tls_variables = set},
+       own},
+      {{.endpoints = {"b:1"},
+        .directory_variable = local_,
+        .tls_variables = set},
+       set.ca},
+      {{.endpoints_variable = "b:1",
+        .directory_variable = gone,
+        .tls_variables = set},
+       set.ca},
+      {{.brokers = {"a:2"}, .directory_variable = local_, .tls_variables = set},
+       own},
+      {{.brokers = {"alias:2"}, .directory_variable = local_}, own},
+      {{.brokers = {"b:2"}, .directory = local_, .tls_variables = set}, own},
+      {{.brokers = {"b:2"}, .directory_variable = local_, .tls_variables = set},
+       set.ca},
+      {{.brokers = {"b:2"}, .directory_variable = gone, .tls_variables = set},
+       set.ca},
+      {{.brokers_variable = "b:2",
+        .directory_variable = gone,
+        .tls_variables = set},
+       set.ca},
+      {{.brokers_variable = "b:2",
+        .directory_variable = local_,
+        .tls_variables = set},
+       own},
+  };
+  for (const auto& each : cases)
+    EXPECT_EQ(ResolveDestination(each.given).tls.ca, each.ca) << &each - cases;
+}
+
 TEST_F(DestinationTest, OnlyFlagsAreRepeated) {
   EXPECT_EQ(given_.Flags(), "");
   given_.endpoints = {"a:1", "b:1"};
