@@ -82,42 +82,23 @@ class AdminClient {
   virtual Pin pin() const = 0;
 
   // Orders the founder at `endpoint` to found its ensemble; see admin.proto.
-  // It is not pure, so that earlier implementations of this class compile.
-  virtual absl::Status Init(const std::string& /*endpoint*/,
-                            const coord::v1::InitRequest& /*request*/) {
-    return absl::UnimplementedError("this client cannot order a founding");
-  }
-  // These are not pure either. See admin.proto.
+  virtual absl::Status Init(const std::string& endpoint,
+                            const coord::v1::InitRequest& request) = 0;
+  // For these two, see admin.proto as well.
   virtual absl::StatusOr<coord::v1::DumpResponse> DumpMatching(
-      const std::string& /*endpoint*/,
-      const coord::v1::DumpRequest& /*request*/) {
-    return absl::UnimplementedError("this client cannot filter a dump");
-  }
+      const std::string& endpoint, const coord::v1::DumpRequest& request) = 0;
   virtual absl::StatusOr<coord::v1::ResumeResponse> Resume(
-      const std::string& /*endpoint*/,
-      const coord::v1::ResumeRequest& /*request*/) {
-    return absl::UnimplementedError("this client cannot resume a member");
-  }
+      const std::string& endpoint, const coord::v1::ResumeRequest& request) = 0;
   // What the member at `endpoint` knows; no other is asked.
   virtual absl::StatusOr<coord::v1::MembersResponse> MembersAt(
-      const std::string& /*endpoint*/) {
-    return absl::UnimplementedError("this client cannot ask one member");
-  }
-  virtual absl::Status Retire(const std::string& /*endpoint*/,
-                              const coord::v1::RetireRequest& /*request*/) {
-    return absl::UnimplementedError("this client cannot retire a member");
-  }
-  virtual absl::Status EndSession(int64_t /*session_id*/) {
-    return absl::UnimplementedError("this client cannot end a session");
-  }
+      const std::string& endpoint) = 0;
+  virtual absl::Status Retire(const std::string& endpoint,
+                              const coord::v1::RetireRequest& request) = 0;
+  virtual absl::Status EndSession(int64_t session_id) = 0;
   virtual absl::StatusOr<coord::v1::UsageResponse> Usage(
-      const coord::v1::UsageRequest& /*request*/) {
-    return absl::UnimplementedError("this client cannot ask for usage");
-  }
+      const coord::v1::UsageRequest& request) = 0;
   // Like Members(), and with the past configurations.
-  virtual absl::StatusOr<coord::v1::MembersResponse> MembersWithHistory() {
-    return absl::UnimplementedError("this client cannot ask for the history");
-  }
+  virtual absl::StatusOr<coord::v1::MembersResponse> MembersWithHistory() = 0;
 };
 
 }  // namespace quorate::client

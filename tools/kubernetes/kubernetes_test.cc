@@ -311,6 +311,23 @@ class MockAdmin : public client::AdminClient {
   MOCK_METHOD(const std::vector<std::string>&, endpoints, (),
               (const, override));
   MOCK_METHOD(client::Pin, pin, (), (const, override));
+  MOCK_METHOD(absl::Status, Init,
+              (const std::string&, const coord::v1::InitRequest&), (override));
+  MOCK_METHOD(absl::StatusOr<coord::v1::DumpResponse>, DumpMatching,
+              (const std::string&, const coord::v1::DumpRequest&), (override));
+  MOCK_METHOD(absl::StatusOr<coord::v1::ResumeResponse>, Resume,
+              (const std::string&, const coord::v1::ResumeRequest&),
+              (override));
+  MOCK_METHOD(absl::StatusOr<coord::v1::MembersResponse>, MembersAt,
+              (const std::string&), (override));
+  MOCK_METHOD(absl::Status, Retire,
+              (const std::string&, const coord::v1::RetireRequest&),
+              (override));
+  MOCK_METHOD(absl::Status, EndSession, (int64_t), (override));
+  MOCK_METHOD(absl::StatusOr<coord::v1::UsageResponse>, Usage,
+              (const coord::v1::UsageRequest&), (override));
+  MOCK_METHOD(absl::StatusOr<coord::v1::MembersResponse>, MembersWithHistory,
+              (), (override));
 };
 
 TEST_F(ReleaseTest, TheAgentLogsWhyItsCertificateIsRefused) {
