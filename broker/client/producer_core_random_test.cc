@@ -20,6 +20,7 @@
 #include "broker/client/testing/producer_history.h"
 #include "broker/error/broker_error.h"
 #include "broker/image/cluster_image.h"
+#include "broker/image/rules.h"
 #include "broker/record/gap.h"
 #include "broker/record/record_batch.h"
 #include "coord/base/seeded_random.h"
@@ -582,7 +583,8 @@ TEST(ProducerCoreStartTest, ProducersOfOneMessageUseAllPartitions) {
 }
 
 TEST_F(ProducerCoreTest, NoCallHasMoreBatchesThanBrokersTake) {
-  const std::vector<std::string> topics = {"a", "b", "c", "d", "e"};
+  const std::vector<std::string> topics = {"a", "b", "c", "d", "e", "f",
+                                           "g", "h", "i", "j", "k"};
   Begin(1'000, topics);
   // This opens the link's window.
   const Record large = {.value = std::string(900'000, 'v')};
@@ -596,10 +598,10 @@ TEST_F(ProducerCoreTest, NoCallHasMoreBatchesThanBrokersTake) {
   const ProducerOutput output = core_.TakeOutput(0, 0);
   size_t batches = 0;
   for (const ProduceCall& call : output.calls) {
-    EXPECT_LE(call.batches.size(), 4'000u);
+    EXPECT_LE(call.batches.size(), kMaxPartitions);
     batches += call.batches.size();
   }
-  EXPECT_EQ(batches, 5'000u);
+  EXPECT_EQ(batches, 11'000u);
 }
 
 }  // namespace
