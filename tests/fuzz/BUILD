@@ -176,6 +176,7 @@ library(
         "//tools/provision",
         "//tools/quorate:context",
         "//tools/quorate/verbs",
+        "//tools/subtree",
         "//tools/zookeeper",
     ],
 )

@@ -9,7 +9,7 @@
 #include "tests/fuzz/fuzz.h"
 #include "tools/common/exit_code.h"
 #include "tools/common/failure.h"
-#include "tools/quorate/verbs/tree/subtree_json.h"
+#include "tools/subtree/subtree_json.h"
 
 namespace quorate::fuzz {
 namespace {

@@ -53,6 +53,10 @@ bool EndsBySigint(const absl::Status& status);
 // it stands can be asked, and it can be sent again without harm.
 absl::Status WithChangeId(const absl::Status& status, uint64_t change_id);
 
+// Returns the same error, with its kind and hint, but with another message.
+absl::Status WithMessage(const absl::Status& status,
+                         const std::string& message);
+
 // The same error, with another hint than its kind has.
 absl::Status WithHint(const absl::Status& status, absl::string_view hint);
 

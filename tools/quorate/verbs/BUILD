@@ -71,15 +71,11 @@ folder_library(
         "//tools/image",
         "//tools/provision",
         "//tools/quorate:context",
+        "//tools/subtree",
         "//tools/worker",
         "//tools/zookeeper",
         "@com_google_protobuf//:protobuf",
     ],
 )
 
-folder_tests(
-    deps = [
-        ":verbs",
-        "//tools/quorate/verbs/testing",
-    ],
-)
+folder_tests(deps = [":verbs"])

@@ -33,8 +33,8 @@
 #include "tools/common/failure.h"
 #include "tools/common/interrupt.h"
 #include "tools/quorate/context.h"
-#include "tools/quorate/verbs/tree/delete_tree.h"
 #include "tools/quorate/verbs/verbs.h"
+#include "tools/subtree/delete_tree.h"
 
 namespace quorate::tools {
 namespace {

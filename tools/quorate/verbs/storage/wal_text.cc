@@ -1,6 +1,5 @@
 #include "tools/quorate/verbs/storage/wal_text.h"
 
-#include <algorithm>
 #include <cstddef>
 #include <string>
 #include <variant>
@@ -18,7 +17,6 @@
 #include "coord/storage/log_format.h"
 #include "coord/tree/acl.h"
 #include "coord/tree/error.h"
-#include "coord/tree/path.h"
 #include "coord/tree/txn/txn.h"
 #include "coord/tree/txn/txn_codec.h"
 #include "tools/common/text.h"
@@ -100,29 +98,6 @@ struct BodyText {
   }
 };
 
-struct ChangesPath {
-  template <typename Body>
-  bool operator()(const Body& txn) const {
-    if constexpr (requires { txn.path; }) {
-      return tree::IsAtOrBelow(txn.path, path);
-    }
-    return false;
-  }
-  bool operator()(const tree::CheckTxn&) const { return false; }
-  bool operator()(const tree::ErrorTxn&) const { return false; }
-  bool operator()(const tree::DeleteRecursiveTxn& txn) const {
-    return tree::IsAtOrBelow(txn.path, path) ||
-           tree::IsAtOrBelow(path, txn.path);
-  }
-  bool operator()(const tree::MultiTxn& txn) const {
-    return std::ranges::any_of(txn.ops, [this](const tree::MultiOpTxn& op) {
-      return std::visit(*this, op);
-    });
-  }
-
-  absl::string_view path;
-};
-
 std::string DescribeRecord(const storage::LogRecord& stored) {
   const absl::StatusOr<consensus::Record> record =
       replica::FromLogRecord(stored);
@@ -154,10 +129,6 @@ std::string DescribeRecord(const storage::LogRecord& stored) {
 }
 
 }  // namespace
-
-bool Changes(const tree::Txn& txn, absl::string_view path) {
-  return std::visit(ChangesPath{path}, txn.body);
-}
 
 std::string DescribeTxn(const tree::Txn& txn) {
   std::string text = std::visit(BodyText(), txn.body);

@@ -5,7 +5,6 @@
 
 #include <string>
 
-#include "absl/strings/string_view.h"
 #include "coord/storage/log_format.h"
 #include "coord/tree/txn/txn.h"
 
@@ -13,10 +12,6 @@ namespace quorate::tools {
 
 // "create /a 3 bytes \"abc\" by 0x100000005 #7": data is cut.
 std::string DescribeTxn(const tree::Txn& txn);
-
-// Whether the txn writes a znode at or below `path`, or recursively deletes an
-// ancestor. The end of a session does not name its ephemerals, so it is false.
-bool Changes(const tree::Txn& txn, absl::string_view path);
 
 // "3:17  set /a ...", "3:0  NEWLEADER", "truncate after 3:12"; what cannot be
 // decoded says so.

@@ -30,6 +30,7 @@
 #include "tools/quorate/context.h"
 #include "tools/quorate/verbs/storage/wal_text.h"
 #include "tools/quorate/verbs/verbs.h"
+#include "tools/subtree/last_deletion.h"
 
 namespace quorate::tools {
 namespace {

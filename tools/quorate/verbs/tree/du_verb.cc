@@ -23,8 +23,8 @@
 #include "tools/common/table.h"
 #include "tools/common/text.h"
 #include "tools/quorate/context.h"
-#include "tools/quorate/verbs/tree/saved_tree.h"
 #include "tools/quorate/verbs/verbs.h"
+#include "tools/subtree/saved_tree.h"
 
 namespace quorate::tools {
 namespace {

@@ -17,11 +17,11 @@
 #include "tools/common/failure.h"
 #include "tools/common/text.h"
 #include "tools/quorate/context.h"
-#include "tools/quorate/verbs/tree/acl_rules.h"
-#include "tools/quorate/verbs/tree/live_subtree.h"
-#include "tools/quorate/verbs/tree/saved_tree.h"
-#include "tools/quorate/verbs/tree/subtree_json.h"
 #include "tools/quorate/verbs/verbs.h"
+#include "tools/subtree/acl_rules.h"
+#include "tools/subtree/live_subtree.h"
+#include "tools/subtree/saved_tree.h"
+#include "tools/subtree/subtree_json.h"
 
 namespace quorate::tools {
 namespace {

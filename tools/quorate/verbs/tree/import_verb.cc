@@ -15,9 +15,9 @@
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
 #include "tools/quorate/context.h"
-#include "tools/quorate/verbs/tree/subtree_import.h"
-#include "tools/quorate/verbs/tree/subtree_json.h"
 #include "tools/quorate/verbs/verbs.h"
+#include "tools/subtree/subtree_import.h"
+#include "tools/subtree/subtree_json.h"
 
 namespace quorate::tools {
 namespace {
@@ -43,9 +43,11 @@ absl::Status Run(Context& context, const ImportOptions& options) {
   }
   if (!options.to.empty()) RETURN_IF_ERROR(MoveSubtree(subtree, options.to));
   const std::string root = subtree.front().path;
-  SubtreeImport job(context, std::move(subtree));
+  ASSIGN_OR_RETURN(client::Session * session, context.Session());
+  SubtreeImport job(*session, context.timeout(), context.console(),
+                    SourceOfSubtree(std::move(subtree)));
   RETURN_IF_ERROR(job.Plan());
-  RETURN_IF_ERROR(job.topics().CheckImport(context));
+  RETURN_IF_ERROR(job.topics().CheckImport(*session, context.console()));
   RETURN_IF_ERROR(job.Apply(options.overwrite));
   context.console().Print(
       {{"path", root},

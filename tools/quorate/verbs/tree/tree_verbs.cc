@@ -25,11 +25,11 @@
 #include "tools/common/text.h"
 #include "tools/quorate/context.h"
 #include "tools/quorate/verbs/tree/create_request.h"
-#include "tools/quorate/verbs/tree/delete_tree.h"
 #include "tools/quorate/verbs/tree/ensure_znode.h"
-#include "tools/quorate/verbs/tree/topic_guard.h"
 #include "tools/quorate/verbs/tree/znode_version.h"
 #include "tools/quorate/verbs/verbs.h"
+#include "tools/subtree/delete_tree.h"
+#include "tools/subtree/topic_guard.h"
 
 namespace quorate::tools {
 namespace {
@@ -301,8 +301,11 @@ absl::Status RunDelete(Context& context, const DeleteOptions& options) {
   }
   ASSIGN_OR_RETURN(const int32_t version,
                    ExpectedZnodeVersion(options.version));
+  const auto get_data = [&](const std::string& path) {
+    return context.ReadAs<client::Data>(client::GetData{path});
+  };
   if (!options.force)
-    RETURN_IF_ERROR(CheckBrokersCanSpare(context, options.path));
+    RETURN_IF_ERROR(CheckBrokersCanSpare(options.path, get_data));
   client::Write write = client::DeleteRecursive{options.path};
   if (!options.recursive) {
     write = client::Delete{.path = options.path, .version = version};
