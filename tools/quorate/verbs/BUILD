@@ -68,6 +68,7 @@ folder_library(
         "//tools/cluster:process",
         "//tools/common",
         "//tools/guard",
+        "//tools/health",
         "//tools/image",
         "//tools/provision",
         "//tools/quorate:context",

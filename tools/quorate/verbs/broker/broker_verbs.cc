@@ -25,10 +25,10 @@
 #include "tools/common/parallel.h"
 #include "tools/common/table.h"
 #include "tools/common/text.h"
+#include "tools/health/statuses.h"
 #include "tools/quorate/context.h"
 #include "tools/quorate/pin_file.h"
 #include "tools/quorate/verbs/broker/broker_contact.h"
-#include "tools/quorate/verbs/member/statuses.h"
 #include "tools/quorate/verbs/verbs.h"
 
 namespace quorate::tools {

@@ -17,20 +17,29 @@
 #include "coord/runtime/thread_limit.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/common/text.h"
+#include "tools/health/membership_check.h"
+#include "tools/health/write_check.h"
 #include "tools/quorate/context.h"
-#include "tools/quorate/verbs/member/membership_check.h"
-#include "tools/quorate/verbs/member/write_check.h"
 #include "tools/quorate/verbs/verbs.h"
 
 namespace quorate::tools {
 namespace {
 
+absl::StatusOr<StatusByAddress> Survey(Context& context,
+                                       const coord::v1::MembersResponse& all) {
+  ASSIGN_OR_RETURN(const auto probe, context.NewAdmin(kCheckTimeout));
+  return SurveyMembers(*probe, all);
+}
+
 // For a monitor, or where clients must log in on the ZooKeeper port. A leader
 // without a quorum steps down within an election timeout.
 absl::Status RunWithoutZnodes(Context& context, absl::Time started) {
-  ASSIGN_OR_RETURN(const auto all, CheckLeaderReportsWrites(context));
+  ASSIGN_OR_RETURN(client::AdminClient * admin, context.Admin());
+  ASSIGN_OR_RETURN(
+      const auto all,
+      CheckLeaderReportsWrites(*admin, context.timeout(), context.console()));
   const int64_t took_ms = absl::ToInt64Milliseconds(absl::Now() - started);
-  ASSIGN_OR_RETURN(const auto statuses, SurveyMembers(context, all));
+  ASSIGN_OR_RETURN(const auto statuses, Survey(context, all));
   RETURN_IF_ERROR(CheckMembership(all, statuses, context.console()));
   context.console().Print(
       {{"healthy", true}, {"took_ms", took_ms}, {"write_tried", false}},
@@ -47,7 +56,7 @@ absl::Status CheckWriteAndMembers(Context& context) {
   // The write waits for the disks, so the members are asked meanwhile.
   std::future<absl::Status> stored = std::async(
       kOnThreadIfPossible, [admin] { return CheckWriteIsStored(*admin); });
-  const absl::StatusOr<StatusByAddress> statuses = SurveyMembers(context, all);
+  const absl::StatusOr<StatusByAddress> statuses = Survey(context, all);
   RETURN_IF_ERROR(stored.get());
   RETURN_IF_ERROR(statuses.status());
   return CheckMembership(all, *statuses, context.console());
@@ -63,7 +72,7 @@ absl::Status Run(Context& context) {
     return RunWithoutZnodes(context, started);
   // That check describes each ensemble, so that an operator can choose.
   if (client::IsError(synced, client::kSeveralEnsembles))
-    RETURN_IF_ERROR(SurveyMembers(context, /*all=*/{}).status());
+    RETURN_IF_ERROR(Survey(context, /*all=*/{}).status());
   RETURN_IF_ERROR(synced);
   const int64_t took_ms = absl::ToInt64Milliseconds(absl::Now() - started);
   RETURN_IF_ERROR(CheckWriteAndMembers(context));

@@ -19,9 +19,9 @@
 #include "tools/common/cancellation.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
+#include "tools/health/statuses.h"
 #include "tools/provision/view.h"
 #include "tools/quorate/context.h"
-#include "tools/quorate/verbs/member/statuses.h"
 #include "tools/quorate/verbs/verbs.h"
 
 namespace quorate::tools {

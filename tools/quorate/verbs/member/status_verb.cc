@@ -26,9 +26,9 @@
 #include "tools/common/parallel.h"
 #include "tools/common/table.h"
 #include "tools/common/text.h"
+#include "tools/health/statuses.h"
 #include "tools/quorate/context.h"
 #include "tools/quorate/no_quorum.h"
-#include "tools/quorate/verbs/member/statuses.h"
 #include "tools/quorate/verbs/verbs.h"
 
 namespace quorate::tools {

@@ -26,8 +26,8 @@
 #include "tools/common/failure.h"
 #include "tools/common/table.h"
 #include "tools/common/text.h"
+#include "tools/health/statuses.h"
 #include "tools/quorate/context.h"
-#include "tools/quorate/verbs/member/statuses.h"
 #include "tools/quorate/verbs/tree/clients.h"
 #include "tools/quorate/verbs/verbs.h"
 

@@ -1,4 +1,4 @@
-#include "tools/quorate/verbs/member/membership_check.h"
+#include "tools/health/membership_check.h"
 
 #include <cstdint>
 #include <map>

@@ -1,4 +1,4 @@
-#include "tools/quorate/verbs/member/write_check.h"
+#include "tools/health/write_check.h"
 
 #include <cstdint>
 #include <string>
@@ -69,18 +69,18 @@ absl::Status CheckReportedRoom(const coord::v1::MembersResponse& all,
 }
 
 absl::StatusOr<coord::v1::MembersResponse> CheckLeaderReportsWrites(
-    Context& context) {
-  ASSIGN_OR_RETURN(client::AdminClient * admin, context.Admin());
-  const absl::Time deadline = absl::Now() + context.timeout();
+    client::AdminClient& admin, absl::Duration timeout,
+    const Console& console) {
+  const absl::Time deadline = absl::Now() + timeout;
   while (true) {
-    ASSIGN_OR_RETURN(coord::v1::MembersResponse all, admin->Members());
+    ASSIGN_OR_RETURN(coord::v1::MembersResponse all, admin.Members());
     absl::Status verdict =
         TimeoutError("no leader answers; see quorate status");
     if (all.from_leader()) {
       // A voter may lag for a moment, but a full disk needs an operator.
       verdict = CheckFitQuorum(all);
       if (verdict.ok() || all.disk_full()) {
-        RETURN_IF_ERROR(CheckReportedRoom(all, context.console()));
+        RETURN_IF_ERROR(CheckReportedRoom(all, console));
         return all;
       }
     }

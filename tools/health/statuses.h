@@ -1,7 +1,7 @@
 // Asks all endpoints for their status, and compares the answers.
 
-#ifndef QUORATE_TOOLS_QUORATE_VERBS_MEMBER_STATUSES_H_
-#define QUORATE_TOOLS_QUORATE_VERBS_MEMBER_STATUSES_H_
+#ifndef QUORATE_TOOLS_HEALTH_STATUSES_H_
+#define QUORATE_TOOLS_HEALTH_STATUSES_H_
 
 #include <string>
 #include <vector>
@@ -64,4 +64,4 @@ absl::Status CheckOneEnsemble(client::AdminClient& admin,
 
 }  // namespace quorate::tools
 
-#endif  // QUORATE_TOOLS_QUORATE_VERBS_MEMBER_STATUSES_H_
+#endif  // QUORATE_TOOLS_HEALTH_STATUSES_H_

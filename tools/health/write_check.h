@@ -1,14 +1,14 @@
 // The part of `quorate health` that asks whether writes can be stored.
 
-#ifndef QUORATE_TOOLS_QUORATE_VERBS_MEMBER_WRITE_CHECK_H_
-#define QUORATE_TOOLS_QUORATE_VERBS_MEMBER_WRITE_CHECK_H_
+#ifndef QUORATE_TOOLS_HEALTH_WRITE_CHECK_H_
+#define QUORATE_TOOLS_HEALTH_WRITE_CHECK_H_
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/time/time.h"
 #include "coord/client/admin.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/common/console.h"
-#include "tools/quorate/context.h"
 
 namespace quorate::tools {
 
@@ -25,8 +25,8 @@ absl::Status CheckWriteIsStored(client::AdminClient& admin);
 // quorum of fit voters, or returns Timeout. Returns that report if it shows
 // room.
 absl::StatusOr<coord::v1::MembersResponse> CheckLeaderReportsWrites(
-    Context& context);
+    client::AdminClient& admin, absl::Duration timeout, const Console& console);
 
 }  // namespace quorate::tools
 
-#endif  // QUORATE_TOOLS_QUORATE_VERBS_MEMBER_WRITE_CHECK_H_
+#endif  // QUORATE_TOOLS_HEALTH_WRITE_CHECK_H_

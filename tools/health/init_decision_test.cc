@@ -1,4 +1,4 @@
-#include "tools/quorate/verbs/member/init_decision.h"
+#include "tools/health/init_decision.h"
 
 #include <cstdint>
 #include <functional>

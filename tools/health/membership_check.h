@@ -1,7 +1,7 @@
 // What `health` asks about the members, after a quorum has answered.
 
-#ifndef QUORATE_TOOLS_QUORATE_VERBS_MEMBER_MEMBERSHIP_CHECK_H_
-#define QUORATE_TOOLS_QUORATE_VERBS_MEMBER_MEMBERSHIP_CHECK_H_
+#ifndef QUORATE_TOOLS_HEALTH_MEMBERSHIP_CHECK_H_
+#define QUORATE_TOOLS_HEALTH_MEMBERSHIP_CHECK_H_
 
 #include <cstdint>
 #include <map>
@@ -9,12 +9,17 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/time/time.h"
+#include "coord/client/admin.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/common/console.h"
-#include "tools/quorate/context.h"
-#include "tools/quorate/verbs/member/statuses.h"
+#include "tools/health/statuses.h"
 
 namespace quorate::tools {
+
+// The timeout for a `probe` below. An endpoint that is down must not hold up a
+// check for long.
+inline constexpr absl::Duration kCheckTimeout = absl::Milliseconds(500);
 
 using StatusByAddress = std::map<std::string, StatusAnswer>;
 
@@ -22,7 +27,7 @@ using StatusByAddress = std::map<std::string, StatusAnswer>;
 // the members in `all` for their status, unless `all` is empty. It prints
 // nothing.
 absl::StatusOr<StatusByAddress> SurveyMembers(
-    Context& context, const coord::v1::MembersResponse& all);
+    client::AdminClient& probe, const coord::v1::MembersResponse& all);
 
 // Judges what SurveyMembers() has returned for `all`. Fails if a related
 // ensemble runs. Also fails while a machine that has lost its disk does not
@@ -35,13 +40,17 @@ absl::Status CheckMembership(const coord::v1::MembersResponse& all,
 
 // Fails if the quorum without member `id` needs a voter whose certificate this
 // client refuses. Such a voter votes only while its old connections last.
-absl::Status CheckOthersAcceptConnections(Context& context, uint64_t id);
+absl::Status CheckOthersAcceptConnections(client::AdminClient& probe,
+                                          const coord::v1::MembersResponse& all,
+                                          uint64_t id);
 
 // Prints the next step if `update` lists a member at an address at which it
 // does not answer.
-void WarnOfNewAddress(Context& context, const coord::v1::MembersResponse& all,
-                      const coord::v1::AddressUpdate& update);
+void WarnOfNewAddress(client::AdminClient& probe,
+                      const coord::v1::MembersResponse& all,
+                      const coord::v1::AddressUpdate& update,
+                      const Console& console);
 
 }  // namespace quorate::tools
 
-#endif  // QUORATE_TOOLS_QUORATE_VERBS_MEMBER_MEMBERSHIP_CHECK_H_
+#endif  // QUORATE_TOOLS_HEALTH_MEMBERSHIP_CHECK_H_

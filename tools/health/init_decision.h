@@ -1,7 +1,7 @@
 // Decides, from one round of answers, what `quorate init` does next. Pure.
 
-#ifndef QUORATE_TOOLS_QUORATE_VERBS_MEMBER_INIT_DECISION_H_
-#define QUORATE_TOOLS_QUORATE_VERBS_MEMBER_INIT_DECISION_H_
+#ifndef QUORATE_TOOLS_HEALTH_INIT_DECISION_H_
+#define QUORATE_TOOLS_HEALTH_INIT_DECISION_H_
 
 #include <cstdint>
 #include <optional>
@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "tools/quorate/verbs/member/statuses.h"
+#include "tools/health/statuses.h"
 
 namespace quorate::tools {
 
@@ -55,4 +55,4 @@ InitDecision DecideAfterFailedOrder(const InitFacts& facts,
 
 }  // namespace quorate::tools
 
-#endif  // QUORATE_TOOLS_QUORATE_VERBS_MEMBER_INIT_DECISION_H_
+#endif  // QUORATE_TOOLS_HEALTH_INIT_DECISION_H_

@@ -1,4 +1,4 @@
-#include "tools/quorate/verbs/member/membership_check.h"
+#include "tools/health/membership_check.h"
 
 #include <algorithm>
 #include <cstddef>
@@ -11,7 +11,6 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
-#include "absl/time/time.h"
 #include "coord/base/status_macros.h"
 #include "coord/client/admin.h"
 #include "coord/client/error_detail.h"
@@ -22,16 +21,13 @@
 #include "tools/common/console.h"
 #include "tools/common/parallel.h"
 #include "tools/common/text.h"
+#include "tools/health/statuses.h"
 #include "tools/provision/fit_quorum.h"
 #include "tools/provision/machine.h"
 #include "tools/provision/view.h"
-#include "tools/quorate/verbs/member/statuses.h"
 
 namespace quorate::tools {
 namespace {
-
-// An endpoint that is down must not hold up a probe for long.
-constexpr absl::Duration kCheckTimeout = absl::Milliseconds(500);
 
 // Removing them gains a spare voter only if at least three remain.
 std::string AdviseOnVotersDown(const std::vector<uint64_t>& down, size_t up,
@@ -176,14 +172,14 @@ absl::Status CheckNoRival(const coord::v1::MembersResponse& all,
 
 }  // namespace
 
-void WarnOfNewAddress(Context& context, const coord::v1::MembersResponse& all,
-                      const coord::v1::AddressUpdate& update) {
-  const auto probe = context.NewAdmin(kCheckTimeout);
+void WarnOfNewAddress(client::AdminClient& probe,
+                      const coord::v1::MembersResponse& all,
+                      const coord::v1::AddressUpdate& update,
+                      const Console& console) {
   const coord::v1::MemberInfo* member = FindMember(all, update.id());
-  if (!probe.ok() || member == nullptr) return;
-  const Console& console = context.console();
+  if (member == nullptr) return;
   const StatusByAddress statuses =
-      AskEveryAddress(**probe, all, update.address());
+      AskEveryAddress(probe, all, update.address());
   WarnUnlessLeaderIsAt(ListedLeaderAddress(all, update), all, statuses,
                        console);
   if (member->id() == all.leader_id() ||
@@ -198,22 +194,19 @@ void WarnOfNewAddress(Context& context, const coord::v1::MembersResponse& all,
       console.destination_flags));
 }
 
-absl::Status CheckOthersAcceptConnections(Context& context, uint64_t id) {
-  if (context.destination().tls.empty()) return absl::OkStatus();
-  ASSIGN_OR_RETURN(client::AdminClient * admin, context.Admin());
-  ASSIGN_OR_RETURN(const coord::v1::MembersResponse all, admin->Members());
-  ASSIGN_OR_RETURN(const auto probe, context.NewAdmin(4 * kCheckTimeout));
-  return CheckCertificatesAllowStop(all, id, AskEveryAddress(*probe, all, ""));
+absl::Status CheckOthersAcceptConnections(client::AdminClient& probe,
+                                          const coord::v1::MembersResponse& all,
+                                          uint64_t id) {
+  return CheckCertificatesAllowStop(all, id, AskEveryAddress(probe, all, ""));
 }
 
 absl::StatusOr<StatusByAddress> SurveyMembers(
-    Context& context, const coord::v1::MembersResponse& all) {
-  ASSIGN_OR_RETURN(const auto probe, context.NewAdmin(kCheckTimeout));
-  if (probe->endpoints().size() > 1) {
-    RETURN_IF_ERROR(CheckOneEnsemble(*probe, AskEveryEndpoint(*probe)));
+    client::AdminClient& probe, const coord::v1::MembersResponse& all) {
+  if (probe.endpoints().size() > 1) {
+    RETURN_IF_ERROR(CheckOneEnsemble(probe, AskEveryEndpoint(probe)));
   }
   if (all.members().empty()) return StatusByAddress();
-  return AskEveryAddress(*probe, all, ListedLeaderAddress(all, /*update=*/{}));
+  return AskEveryAddress(probe, all, ListedLeaderAddress(all, /*update=*/{}));
 }
 
 absl::Status CheckMembership(const coord::v1::MembersResponse& all,

@@ -1,4 +1,4 @@
-#include "tools/quorate/verbs/member/init_decision.h"
+#include "tools/health/init_decision.h"
 
 #include <algorithm>
 #include <cstddef>
@@ -19,8 +19,8 @@
 #include "tools/common/exit_code.h"
 #include "tools/common/failure.h"
 #include "tools/common/text.h"
+#include "tools/health/statuses.h"
 #include "tools/provision/view.h"
-#include "tools/quorate/verbs/member/statuses.h"
 
 namespace quorate::tools {
 namespace {

@@ -1,4 +1,4 @@
-#include "tools/quorate/verbs/member/statuses.h"
+#include "tools/health/statuses.h"
 
 #include <algorithm>
 #include <cstddef>
