@@ -561,6 +561,21 @@ absl::StatusOr<Action> CommandLine::Parse(
   return Action();
 }
 
+std::optional<ProgramHelp> CommandLine::program_help() const {
+  const CLI::App* app = app_.get();
+  if (help_.empty() || &Reached(*app) != app) return std::nullopt;
+  const auto& format = dynamic_cast<CLI::Formatter&>(*app->get_formatter());
+  ProgramHelp help;
+  help.introduction =
+      format.make_description(app) + format.make_usage(app, app->get_name());
+  help.options = format.make_groups(app, CLI::AppFormatMode::Normal);
+  for (const CLI::App* verb : app->get_subcommands({})) {
+    help.verbs[verb->get_name()] = {verb->get_display_name(true),
+                                    verb->get_description()};
+  }
+  return help;
+}
+
 const std::vector<std::string>& CommandLine::notes() const {
   return root_->parsed_->notes;
 }

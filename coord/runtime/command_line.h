@@ -19,6 +19,7 @@
 #include <cstdint>
 #include <functional>
 #include <limits>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -110,6 +111,16 @@ class Verb {
   std::shared_ptr<Parsed> parsed_;
 };
 
+struct ProgramHelp {
+  struct Entry {
+    std::string names;  // with the aliases
+    std::string summary;
+  };
+  std::string introduction;  // the description and the usage
+  std::string options;
+  std::map<std::string, Entry> verbs;
+};
+
 class CommandLine {
  public:
   CommandLine(const std::string& name, const std::string& description);
@@ -134,6 +145,8 @@ class CommandLine {
   // is empty and help() is not.
   absl::StatusOr<Action> Parse(const std::vector<std::string>& arguments);
   const std::string& help() const { return help_; }
+  // The parts of help(), if that is the program's own and not a verb's.
+  std::optional<ProgramHelp> program_help() const;
   // What the user should hear about the last Parse(): the unit that each time
   // without one was given.
   const std::vector<std::string>& notes() const;

@@ -1,10 +1,10 @@
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_split.h"
 #include "coord/base/status_macros.h"
 #include "coord/client/auth_file.h"
 #include "coord/runtime/command_line.h"
@@ -19,51 +19,70 @@
 namespace quorate::tools {
 namespace {
 
-struct VerbGroup {
-  const char* names;  // of the verbs that need no other group, between spaces
-  void (*add)(CommandLine& line, Context& context);
-};
+using enum Command::Listing;
 
-constexpr VerbGroup kVerbGroups[] = {
-    {"create get set put delete del rm deleteall stat sync", AddTreeVerbs},
-    {"ls", AddListVerb},
-    {"du", AddDuVerb},
-    {"multi", AddMultiVerb},
-    {"watch", AddWatchVerb},
-    {"export", AddExportVerb},
-    {"import", AddImportVerb},
-    {"undo", AddUndoVerb},
-    {"lock elect", AddLockVerbs},
-    {"acl", AddAclVerbs},
-    {"quota", AddQuotaVerbs},
-    {"who session dump", AddSessionVerbs},
-    {"init", AddInitVerb},
-    {"status", AddStatusVerb},
-    {"health", AddHealthVerb},
-    {"member", AddMemberVerbs},
-    {"snapshot", AddSnapshotVerbs},
-    {"zookeeper", AddZooKeeperVerbs},
-    {"rescue", AddRescueVerb},
-    {"retire", AddRetireVerb},
-    {"data", AddDataVerbs},
-    {"wal", AddWalVerbs},
-    {"cluster", AddClusterVerbs},
-    {"cert", AddCertVerbs},
-    {"container", AddContainerVerbs},
-    {"topic", AddTopicVerbs},
-    {"produce", AddProduceVerb},
-    {"consume", AddConsumeVerb},
-    {"process", AddProcessVerb},
-    {"dlq", AddDlqVerbs},
-    {"group", AddGroupVerbs},
-    {"broker controller", AddBrokerVerbs},
-    {"bench", AddBenchVerb},
-    {"drill", AddDrillVerb},
-    // The help describes all the other verbs.
-    {"", AddHelpVerbs},
+constexpr char kEnsemble[] = "Ensemble";
+constexpr char kZnode[] = "Znode";
+constexpr char kBroker[] = "Broker";
+constexpr char kAccess[] = "Lock and access";
+constexpr char kBackup[] = "Backup and migration";
+constexpr char kOther[] = "Other";
+
+constexpr Command kCommands[] = {
+    {"cluster", kEnsemble, kDescribed, AddClusterVerbs},
+    {"member", kEnsemble, kDescribed, AddMemberVerbs},
+    {"drill", kEnsemble, kDescribed, AddDrillVerb},
+    {"status", kEnsemble, kDescribed, AddStatusVerb},
+    {"health", kEnsemble, kNamed, AddHealthVerb},
+    {"init", kEnsemble, kNamed, AddInitVerb},
+    {"create", kZnode, kNamed, AddTreeVerbs},
+    {"get", kZnode, kDescribed, AddTreeVerbs},
+    {"set", kZnode, kNamed, AddTreeVerbs},
+    {"put", kZnode, kDescribed, AddTreeVerbs},
+    {"delete", kZnode, kNamed, AddTreeVerbs},
+    {"del", kZnode, kHidden, AddTreeVerbs},
+    {"rm", kZnode, kHidden, AddTreeVerbs},
+    {"deleteall", kZnode, kNamed, AddTreeVerbs},
+    {"stat", kZnode, kNamed, AddTreeVerbs},
+    {"sync", kZnode, kNamed, AddTreeVerbs},
+    {"ls", kZnode, kNamed, AddListVerb},
+    {"du", kZnode, kNamed, AddDuVerb},
+    {"multi", kZnode, kDescribed, AddMultiVerb},
+    {"watch", kZnode, kNamed, AddWatchVerb},
+    {"export", kZnode, kNamed, AddExportVerb},
+    {"import", kZnode, kNamed, AddImportVerb},
+    {"undo", kZnode, kNamed, AddUndoVerb},
+    {"topic", kBroker, kDescribed, AddTopicVerbs},
+    {"produce", kBroker, kDescribed, AddProduceVerb},
+    {"consume", kBroker, kDescribed, AddConsumeVerb},
+    {"process", kBroker, kDescribed, AddProcessVerb},
+    {"dlq", kBroker, kDescribed, AddDlqVerbs},
+    {"group", kBroker, kNamed, AddGroupVerbs},
+    {"broker", kBroker, kNamed, AddBrokerVerbs},
+    {"controller", kBroker, kNamed, AddBrokerVerbs},
+    {"lock", kAccess, kDescribed, AddLockVerbs},
+    {"elect", kAccess, kNamed, AddLockVerbs},
+    {"acl", kAccess, kNamed, AddAclVerbs},
+    {"quota", kAccess, kNamed, AddQuotaVerbs},
+    {"who", kAccess, kNamed, AddSessionVerbs},
+    {"session", kAccess, kNamed, AddSessionVerbs},
+    {"dump", kAccess, kNamed, AddSessionVerbs},
+    {"cert", kAccess, kNamed, AddCertVerbs},
+    {"snapshot", kBackup, kNamed, AddSnapshotVerbs},
+    {"zookeeper", kBackup, kNamed, AddZooKeeperVerbs},
+    {"rescue", kBackup, kNamed, AddRescueVerb},
+    {"retire", kBackup, kNamed, AddRetireVerb},
+    {"data", kBackup, kNamed, AddDataVerbs},
+    {"wal", kBackup, kNamed, AddWalVerbs},
+    {"container", kOther, kHidden, AddContainerVerbs},
+    {"bench", kOther, kNamed, AddBenchVerb},
+    {"help", kOther, kNamed, AddHelpVerbs},
+    {"version", kOther, kNamed, AddHelpVerbs},
 };
 
 }  // namespace
+
+absl::Span<const Command> AllCommands() { return kCommands; }
 
 void AddGlobalOptions(CommandLine& line, Context& context) {
   GlobalOptions& options = context.options();
@@ -112,17 +131,19 @@ absl::Status ReadAuthOptions(Context& context) {
 }
 
 void AddAllVerbs(CommandLine& line, Context& context) {
-  for (const VerbGroup& group : kVerbGroups) group.add(line, context);
+  for (const Command& command : kCommands) {
+    if (&command == std::ranges::find(kCommands, command.add, &Command::add))
+      command.add(line, context);
+  }
 }
 
 void AddVerbsFor(const std::vector<std::string>& arguments, CommandLine& line,
                  Context& context) {
   const std::optional<std::string> word = line.FirstWord(arguments);
-  for (const VerbGroup& group : kVerbGroups) {
-    for (const auto name :
-         absl::StrSplit(group.names, ' ', absl::SkipEmpty())) {
-      if (word == std::string(name)) return group.add(line, context);
-    }
+  for (const Command& command : kCommands) {
+    // The help describes all the other verbs.
+    if (word == command.name && command.add != AddHelpVerbs)
+      return command.add(line, context);
   }
   AddAllVerbs(line, context);
 }

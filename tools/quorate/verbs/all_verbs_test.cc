@@ -52,7 +52,7 @@ TEST_P(AddedVerbs, AreFewForEveryCommandExceptTheHelp) {
     for (const std::string& command : {verb, "--json " + verb}) {
       const auto verbs = Parse(command, /*with_all=*/false).verbs;
       EXPECT_THAT(verbs, testing::Contains(verb));
-      EXPECT_LT(verbs.size(), all_.size()) << "kVerbGroups lacks " << verb;
+      EXPECT_LT(verbs.size(), all_.size()) << "kCommands lacks " << verb;
     }
   }
 }

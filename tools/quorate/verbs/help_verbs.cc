@@ -42,8 +42,8 @@ void AddHelpVerbs(CommandLine& line, Context& context) {
         words.emplace_back("--help");
         RETURN_IF_ERROR(line.Parse(words).status());
         context.console().out
-            << (wants_all || context.in_shell() ? FullHelp(line.help())
-                                                : ShortHelp(line.help()));
+            << (wants_all || context.in_shell() ? FullHelp(line)
+                                                : ShortHelp(line));
         return absl::OkStatus();
       });
   line.AddVerb("version", "print the version of this program")

@@ -2,42 +2,17 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <iterator>
-#include <map>
 #include <optional>
 #include <string>
-#include <vector>
+#include <utility>
 
-#include "absl/strings/ascii.h"
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "absl/strings/str_split.h"
 #include "absl/strings/string_view.h"
-#include "absl/strings/strip.h"
+#include "tools/quorate/verbs/verbs.h"
 
 namespace quorate::tools {
 namespace {
-
-struct CommandGroup {
-  const char* title;
-  const char* names;  // in the order shown, each between spaces
-};
-
-// The last group takes every command that no other one names.
-constexpr CommandGroup kCommandGroups[] = {
-    {"Ensemble", " cluster member drill status health init "},
-    {"Znode",
-     " create get set put delete deleteall stat sync ls du multi watch export "
-     "import undo "},
-    {"Broker", " topic produce consume process dlq group broker controller "},
-    {"Lock and access", " lock elect acl quota who session dump cert "},
-    {"Backup and migration", " snapshot zookeeper rescue retire data wal "},
-    {"Other", ""}};
-
-constexpr char kMainCommands[] =
-    " cluster member drill status put get multi lock topic produce consume "
-    "process dlq ";
 
 constexpr char kShortEnding[] = R"(
 Options:
@@ -62,31 +37,6 @@ Exit codes:
   6  a drill did not observe all of its claims
 )";
 
-struct ListedCommand {
-  std::string name;
-  std::string line;  // with its aliases and the first clause of its summary
-};
-
-struct ProgramHelp {
-  std::string introduction;
-  // One for each of kCommandGroups, by the place among its names.
-  std::vector<std::multimap<size_t, ListedCommand>> groups;
-  std::string options;
-};
-
-size_t PlaceAmong(absl::string_view names, absl::string_view name) {
-  return names.find(absl::StrCat(" ", name, " "));
-}
-
-size_t GroupOfCommand(absl::string_view name) {
-  size_t group = 0;
-  while (group + 1 < std::size(kCommandGroups) &&
-         PlaceAmong(kCommandGroups[group].names, name) == std::string::npos) {
-    ++group;
-  }
-  return group;
-}
-
 absl::string_view FirstClause(absl::string_view text) {
   constexpr size_t kMaxColumns = 81;  // of 100, beside the names
   const absl::string_view clause = text.substr(
@@ -95,71 +45,44 @@ absl::string_view FirstClause(absl::string_view text) {
   return clause.substr(0, clause.rfind(", ", kMaxColumns));
 }
 
-// Returns nothing for the help of a command.
-std::optional<ProgramHelp> ParseProgramHelp(const std::string& help) {
-  constexpr absl::string_view kHeading = "\nSubcommands:\n";
-  const size_t options = help.find("\nOptions:\n");
-  const size_t commands = help.find(std::string(kHeading));
-  if (!absl::StrContains(help, "Usage: quorate [") ||
-      commands == std::string::npos || options > commands) {
-    return std::nullopt;
-  }
-  ProgramHelp parsed;
-  parsed.introduction = help.substr(0, options);
-  parsed.options = help.substr(options, commands - options);
-  parsed.groups.resize(std::size(kCommandGroups));
-  const std::string list = help.substr(commands + kHeading.size());
-  for (absl::string_view line : absl::StrSplit(list, '\n')) {
-    // Further lines of a summary are indented more deeply.
-    if (!absl::ConsumePrefix(&line, "  ") || absl::StartsWith(line, " ")) {
-      continue;
-    }
-    const absl::string_view names = line.substr(0, line.find("  "));
-    const absl::string_view name = names.substr(0, names.find(','));
-    // Only the image and the chart run it.
-    if (name == "container") continue;
-    const absl::string_view summary =
-        FirstClause(absl::StripAsciiWhitespace(line.substr(names.size())));
-    const size_t group = GroupOfCommand(name);
-    parsed.groups[group].emplace(
-        PlaceAmong(kCommandGroups[group].names, name),
-        ListedCommand{std::string(name),
-                      absl::StrFormat("  %-15s  %s\n", names, summary)});
-  }
-  return parsed;
+std::string LineOf(const Command& command, const ProgramHelp& help) {
+  const ProgramHelp::Entry& entry = help.verbs.at(command.name);
+  return absl::StrFormat("  %-15s  %s\n", entry.names,
+                         FirstClause(entry.summary));
 }
 
 }  // namespace
 
-std::string ShortHelp(const std::string& help) {
-  const std::optional<ProgramHelp> parsed = ParseProgramHelp(help);
-  if (!parsed) return help;
+std::string ShortHelp(const CommandLine& line) {
+  const std::optional<ProgramHelp> help = line.program_help();
+  if (!help) return line.help();
   std::string described;
   std::string named;
-  for (size_t i = 0; i < parsed->groups.size(); ++i) {
-    absl::StrAppendFormat(&named, "  %-21s", kCommandGroups[i].title);
-    for (const auto& [place, command] : parsed->groups[i]) {
-      if (PlaceAmong(kMainCommands, command.name) == std::string::npos) {
-        absl::StrAppend(&named, " ", command.name);
-      } else {
-        described += command.line;
-      }
-    }
-    named += "\n";
+  absl::string_view group;
+  for (const Command& command : AllCommands()) {
+    if (std::exchange(group, command.group) != command.group)
+      absl::StrAppendFormat(&named, "\n  %-21s", group);
+    if (command.listing == Command::Listing::kDescribed)
+      described += LineOf(command, *help);
+    if (command.listing == Command::Listing::kNamed)
+      absl::StrAppend(&named, " ", command.name);
   }
-  return absl::StrCat(parsed->introduction, "\nMain commands:\n", described,
-                      "\nFurther commands:\n", named, kShortEnding);
+  return absl::StrCat(help->introduction, "\nMain commands:\n", described,
+                      "\nFurther commands:", named, "\n", kShortEnding);
 }
 
-std::string FullHelp(const std::string& help) {
-  const std::optional<ProgramHelp> parsed = ParseProgramHelp(help);
-  if (!parsed) return help;
-  std::string full = parsed->introduction;
-  for (size_t i = 0; i < parsed->groups.size(); ++i) {
-    absl::StrAppend(&full, "\n", kCommandGroups[i].title, " commands:\n");
-    for (const auto& [place, command] : parsed->groups[i]) full += command.line;
+std::string FullHelp(const CommandLine& line) {
+  const std::optional<ProgramHelp> help = line.program_help();
+  if (!help) return line.help();
+  std::string full = help->introduction;
+  absl::string_view group;
+  for (const Command& command : AllCommands()) {
+    if (std::exchange(group, command.group) != command.group)
+      absl::StrAppend(&full, "\n", group, " commands:\n");
+    if (command.listing != Command::Listing::kHidden)
+      full += LineOf(command, *help);
   }
-  return absl::StrCat(full, parsed->options, kExitCodes);
+  return absl::StrCat(full, help->options, kExitCodes);
 }
 
 }  // namespace quorate::tools

@@ -5,17 +5,19 @@
 
 #include <string>
 
+#include "coord/runtime/command_line.h"
+
 namespace quorate::tools {
 
-// Both take a help text as CommandLine::help() returns it, and change only the
-// program's own. That of a command is returned unchanged.
+// Both return the help that `line` was asked for, and arrange only the
+// program's own.
 
 // Describes the main commands and options, and names the other commands. It
 // fits on one screen.
-std::string ShortHelp(const std::string& help);
+std::string ShortHelp(const CommandLine& line);
 
 // Describes all commands, by group, and all options and exit codes.
-std::string FullHelp(const std::string& help);
+std::string FullHelp(const CommandLine& line);
 
 }  // namespace quorate::tools
 

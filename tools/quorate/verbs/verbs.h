@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "absl/types/span.h"
 #include "coord/runtime/command_line.h"
 #include "tools/quorate/context.h"
 
@@ -61,7 +62,21 @@ void AddMemberLimitsVerb(Verb& group, Context& context);
 // Part of AddSnapshotVerbs().
 void AddFromLogVerb(Verb& group, Context& context);
 
-// All of the above, in the order of the help.
+// A word that can follow `quorate`.
+struct Command {
+  // How the first screen of help shows it. No help lists a hidden one, which is
+  // an alias, or is run only by the image and the chart.
+  enum class Listing { kDescribed, kNamed, kHidden };
+
+  const char* name;
+  const char* group;
+  Listing listing;
+  void (*add)(CommandLine& line, Context& context);
+};
+
+// In the order of the help.
+absl::Span<const Command> AllCommands();
+
 void AddAllVerbs(CommandLine& line, Context& context);
 
 // Adds only the verbs that the parsing of `arguments` needs, because adding all
