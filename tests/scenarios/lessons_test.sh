@@ -101,7 +101,8 @@ echo "endless elections end the run"
 plays 0 "over 100 elections" --without 19 tests/scenarios/longer_history_wins.txt
 
 echo "wrong options are refused"
-for rules in 0 24 fourteen "14," ""; do
+# The loop above has left the last rule in `rule`.
+for rules in 0 $((rule + 1)) fourteen "14," ""; do
   plays 2 "14  seasoned majority" --without "${rules}" "${lessons}/rule_14.txt"
 done
 plays 2 "takes no other option" --rewrite --without 14 mine.txt

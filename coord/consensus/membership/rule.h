@@ -43,7 +43,8 @@ enum class Rule : uint8_t {
   kRescueMints = 23,
 };
 
-inline constexpr int kRuleCount = 24;  // rules 1 to 23, and kNone
+// The last rule, and kNone.
+inline constexpr int kRuleCount = static_cast<int>(Rule::kRescueMints) + 1;
 
 // "seasoned majority" for rule 14; "none" for kNone.
 absl::string_view RuleName(Rule rule);

@@ -61,9 +61,10 @@ expect 2 'unknown command "promotte"' help promotte
 expect 2 'unknown command "promotte"; did you mean promote' help member promotte
 expect 0 "Usage: quorate cluster up" help cluster start
 expect 0 "Usage: quorate member promote" help member promote
-expect 0 "Rule 1: *Rule 23: " help rules
+last_rule=$(quorate help rules --json | wc --lines)
+expect 0 "Rule 1: *Rule ${last_rule}: " help rules
 expect 0 "Rule 14: *It prevents *promotion_distance_ms*lessons/rule_14.txt" help rule 14
-expect 2 "expected a rule from 1 to 23" help rule 24
+expect 2 "expected a rule from 1 to ${last_rule}" help rule $((last_rule + 1))
 
 release=$("${QUORATE_COORDD}" --version)
 expect 0 "quorate ${release#coordd }" --version

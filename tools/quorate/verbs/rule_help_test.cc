@@ -41,7 +41,7 @@ TEST(RuleHelpTest, ThePageHasEachRuleUnderItsNumberAndName) {
 TEST(RuleHelpTest, TheListHasOneSentenceForEachRule) {
   const std::vector<std::string> lines =
       absl::StrSplit(RuleHelp({}, /*json=*/true), '\n', absl::SkipEmpty());
-  EXPECT_EQ(lines.size(), 23u);
+  EXPECT_EQ(lines.size(), consensus::kRuleCount - 1u);
   for (const std::string& line : lines) {
     const auto sentence =
         Json::Parse(line).value().at("statement").get<std::string>();
@@ -66,7 +66,8 @@ TEST(RuleHelpTest, EveryNamedLimitExists) {
 }
 
 TEST(RuleHelpTest, RefusesWhatIsNoRule) {
-  for (const std::string word : {"0", "24", "x", "", "1 4"}) {
+  const std::string unused = absl::StrCat(consensus::kRuleCount);
+  for (const std::string word : {"0", unused.c_str(), "x", "", "1 4"}) {
     std::ostringstream out;
     EXPECT_EQ(KindOf(PrintRuleHelp({out, out}, {word})), "Usage") << word;
     EXPECT_EQ(out.str(), "");
