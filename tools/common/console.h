@@ -31,6 +31,7 @@ struct Console {
   // Ends each command that is printed for the user to run, so that it goes
   // where the running one went. It is empty, or begins with a space.
   std::string destination_flags = {};
+  int script_line = 0;  // the number of the line that runs; 0 outside a script
 
   // `text`, in `colour` if `out` is a terminal.
   std::string Paint(Colour colour, absl::string_view text) const;

@@ -42,6 +42,7 @@ script() {
 script 0 "/a" "create /a 1" "exit" "get /none"
 script 1 "line 2: get /none" "get /a" "get /none" "set /a 2"
 equal 1 "$(quorate get /a)" "what stands behind an error"
+INPUT=<(printf '%s\n' "# a comment" "get /a" "get /none") expect 1 '"line":3' --json
 script 2 "unknown command" "gett /a"
 script 2 "not closed" "get \"/a"
 script 2 "unknown escape" "set /a \"\\q\""
