@@ -282,8 +282,8 @@ void AddRescueVerb(CommandLine& line, Context& context) {
   line.AddVerb("rescue",
                "last resort when the quorum is permanently lost: start a new "
                "ensemble from the data of one stopped member. Writes that this "
-               "member lacks are lost, and the other old members must never be "
-               "started again")
+               "member lacks are lost. Never start the other members' old data "
+               "directories again")
       .OptionalPositional("DATA_DIR", &options->directory,
                           "the stopped member's data directory")
       .Option("--member", Number{&options->member, 1}, "ID",
