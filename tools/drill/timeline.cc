@@ -4,7 +4,6 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <optional>
 #include <ostream>
 #include <string>
 #include <utility>
@@ -47,18 +46,20 @@ void Timeline::Introduce(absl::string_view heading,
 }
 
 void Timeline::Say(absl::string_view text) {
-  if (verbose_) return Highlight(text);
+  if (verbose_) return Highlight({{NowMs(), std::string(text)}});
   entries_.push_back({NowMs(), std::string(text)});
 }
 
-void Timeline::Highlight(absl::string_view text,
-                         std::optional<int64_t> happened_ms) {
-  const int64_t at_ms = happened_ms.value_or(NowMs());
-  InsertByTime({at_ms, std::string(text)}, entries_);
-  if (console_.json) return;
-  console_.out << absl::StrFormat("  %6.1f s  %s",
-                                  static_cast<double>(at_ms) / 1000.0, text)
-               << std::endl;
+void Timeline::Highlight(std::vector<TimelineEntry> steps) {
+  std::ranges::stable_sort(steps, {}, &TimelineEntry::at_ms);
+  for (const TimelineEntry& step : steps) {
+    InsertByTime(step, entries_);
+    if (console_.json) continue;
+    console_.out << absl::StrFormat("  %6.1f s  %s",
+                                    static_cast<double>(step.at_ms) / 1000.0,
+                                    step.text)
+                 << std::endl;
+  }
 }
 
 }  // namespace quorate::tools

@@ -5,7 +5,6 @@
 
 #include <chrono>
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -35,10 +34,8 @@ class Timeline {
 
   // Records a detail, which is printed only with `verbose`.
   void Say(absl::string_view text);
-  // Records and prints a step of the story. Pass `happened_ms` if the step
-  // happened earlier than now.
-  void Highlight(absl::string_view text,
-                 std::optional<int64_t> happened_ms = std::nullopt);
+  // Records steps of the story, and prints them in the order of their times.
+  void Highlight(std::vector<TimelineEntry> steps);
   // Prints a heading and a paragraph without recording them.
   void Introduce(absl::string_view heading, absl::string_view paragraph) const;
   int64_t NowMs() const;  // since the run began

@@ -85,13 +85,16 @@ absl::StatusOr<int> Outage(const Production& production, Scene& scene,
                            ActFacts& act) {
   RETURN_IF_ERROR(AddMembersAtOnce(production, scene));
   scene.UpdateLanes();
+  std::vector<TimelineEntry> leaders;
   for (const TreeLook& look : scene.record().trees) {
     if (!IsNewcomer(look.leader)) continue;
-    scene.Mark(
-        absl::StrCat("member ", look.leader, " is a second leader; its tree ",
-                     look.has_old_data ? "has the old data" : "is empty"),
-        FirstSeen(act, look.leader, {"leads"}));
+    leaders.push_back(
+        {FirstSeen(act, look.leader, {"leads"})
+             .value_or(production.timeline.NowMs()),
+         absl::StrCat("member ", look.leader, " is a second leader; its tree ",
+                      look.has_old_data ? "has the old data" : "is empty")});
   }
+  scene.MarkAll(leaders);
   ASSIGN_OR_RETURN(const int misled, MisleadBroker(production, scene, act));
   RETURN_IF_ERROR(production.patience.Wait(kTrouble));
   RETURN_IF_ERROR(scene.AwaitEvidence(
@@ -169,15 +172,18 @@ absl::Status OutageAndRecovery(const Production& production, Scene& scene,
 
 // Names the rules that have stopped the hurried growth, each with a
 // request that it refused.
-void MarkRules(Scene& scene, const ActFacts& act) {
+void MarkRules(const Timeline& timeline, Scene& scene, const ActFacts& act) {
   scene.UpdateLanes();
   const Record& record = scene.record();
+  std::vector<TimelineEntry> marks;
   if (Judge(Claim::kNewcomersWait, record).met) {
-    scene.Mark(
-        "rule 2 (no self-start) and rule 3 (unanimous bootstrap): empty "
-        "members cannot vote, and a new ensemble needs all of its founders, so "
-        "the four elect no leader and join as learners",
-        FirstSeen(act, kOldMembers + 1, {"learner"}));
+    marks.push_back(
+        {FirstSeen(act, kOldMembers + 1, {"learner"})
+             .value_or(timeline.NowMs()),
+         "rule 2 (no self-start) and rule 3 (unanimous bootstrap): empty "
+         "members cannot vote, and a new ensemble needs all of its founders, "
+         "so "
+         "the four elect no leader and join as learners"});
   }
   std::map<uint32_t, const Ask*> refused;
   for (const Ask& ask : record.asks) {
@@ -188,18 +194,19 @@ void MarkRules(Scene& scene, const ActFacts& act) {
   }
   for (const Ask& ask : record.asks) {
     if (!ask.refusal || refused[ask.refusal->rule] != &ask) continue;
-    scene.Mark(
-        absl::StrCat("rule ", ask.refusal->rule, " (", ask.refusal->rule_name,
-                     ") refused \"", ask.what, "\": ", ask.refusal->message),
-        ask.at_ms);
+    marks.push_back(
+        {ask.at_ms,
+         absl::StrCat("rule ", ask.refusal->rule, " (", ask.refusal->rule_name,
+                      ") refused \"", ask.what, "\": ", ask.refusal->message)});
   }
+  scene.MarkAll(marks);
 }
 
 // Act three. It restarts the broker as often as act one did.
 absl::Status WithRules(const Production& production, Scene& scene, int restarts,
                        ActFacts& act) {
   RETURN_IF_ERROR(AddMembersAtOnce(production, scene));
-  MarkRules(scene, act);
+  MarkRules(production.timeline, scene, act);
   ASSIGN_OR_RETURN(const int id, ChooseBrokerToRestart(scene));
   for (; act.broker_restarts < restarts; ++act.broker_restarts) {
     RETURN_IF_ERROR(
@@ -213,9 +220,12 @@ absl::Status WithRules(const Production& production, Scene& scene, int restarts,
                           scene.Controller()));
   RETURN_IF_ERROR(scene.runner().Grow());
   scene.UpdateLanes();
+  std::vector<TimelineEntry> joints;
   for (const JointConfiguration& joint : scene.record().joints) {
-    production.timeline.Highlight(Describe(joint), TimeOf(joint, act));
+    joints.push_back({TimeOf(joint, act).value_or(production.timeline.NowMs()),
+                      Describe(joint)});
   }
+  production.timeline.Highlight(joints);
   scene.Mark(absl::StrCat("the ensemble has grown to ",
                           scene.record().voters.size(),
                           " voters, one at a time, as cluster apply does it"));

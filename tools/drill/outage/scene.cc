@@ -221,10 +221,13 @@ void Scene::BeginAct(ActFacts& act) {
   feeder_ = feeders_.back().get();
 }
 
-void Scene::Mark(const std::string& text, std::optional<int64_t> happened_ms) {
-  const int64_t at_ms = happened_ms.value_or(production_.timeline.NowMs());
-  InsertByTime({at_ms, text}, act_->marks);
-  production_.timeline.Highlight(text, at_ms);
+void Scene::Mark(const std::string& text) {
+  MarkAll({{production_.timeline.NowMs(), text}});
+}
+
+void Scene::MarkAll(const std::vector<TimelineEntry>& marks) {
+  for (const TimelineEntry& mark : marks) InsertByTime(mark, act_->marks);
+  production_.timeline.Highlight(marks);
 }
 
 absl::Status Scene::FinishWrites() {

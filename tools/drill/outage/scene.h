@@ -64,8 +64,9 @@ class Scene {
   // to process them.
   absl::Status AwaitFlow();
   // A moment for the charts and the timeline; see Timeline::Highlight().
-  void Mark(const std::string& text,
-            std::optional<int64_t> happened_ms = std::nullopt);
+  void Mark(const std::string& text);
+  // The same for moments that were found out afterwards.
+  void MarkAll(const std::vector<TimelineEntry>& marks);
   // Brings the lanes of the act up to date.
   void UpdateLanes() { watcher_->CopyTo(*act_); }
   // Goes on until every line was sent and every write has ended.
