@@ -138,20 +138,11 @@ def median_range(value):
 
 
 def ratio(ours, theirs):
-    """Least and greatest that it may be; None if a value is missing.
-
-    It is the median of the rounds' ratios, because the speed of a machine
-    changes between rounds. Only if a round is missing, it is that of the
-    medians."""
+    """Least and greatest quotient of the medians; None if one is missing."""
     if not (ours and theirs and theirs["min"]):
         return None
-    pairs = [(ours, theirs)]
-    if ours["rounds"] == theirs["rounds"]:
-        pairs = [(summary_of([a]), summary_of([b]))
-                 for a, b in zip(ours["values"], theirs["values"])]
-    ranges = [(median_range(a), median_range(b)) for a, b in pairs]
-    return (statistics.median(a[0] / b[1] for a, b in ranges),
-            statistics.median(a[1] / b[0] for a, b in ranges))
+    a, b = median_range(ours), median_range(theirs)
+    return a[0] / b[1], a[1] / b[0]
 
 
 def is_met(check, figure):

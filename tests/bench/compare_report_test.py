@@ -31,13 +31,10 @@ class CompareReportTest(unittest.TestCase):
                          {"median": 100, "min": 50, "max": 400, "rounds": 3,
                           "values": [50, 100, 400], "above": []})
 
-    def test_a_ratio_compares_values_of_the_same_round(self):
-        # The machine loses half of its speed in the middle of the second round.
+    def test_a_ratio_is_the_quotient_of_the_printed_medians(self):
         ours = compare_report.summary_of([80, 80, 40])
-        ceiling = compare_report.summary_of([100, 50, 50])
-        self.assertEqual(compare_report.ratio(ours, ceiling), (0.8, 0.8))
-        incomplete = compare_report.summary_of([100, 100])
-        self.assertEqual(compare_report.ratio(ceiling, incomplete), (0.5, 0.5))
+        theirs = compare_report.summary_of([100, 50, 50])
+        self.assertEqual(compare_report.ratio(ours, theirs), (1.6, 1.6))
 
     def test_missing_values_are_no_values(self):
         summary = compare_report.summarise(
