@@ -106,7 +106,7 @@ sh_test(
         ":lay_out",
         ":test_debs",
         "//packaging/example:files",
-        "//tests/compatibility:released/0.25.0/headers.txt",
+        "//tests/compatibility:released/0.26.0/headers.txt",
     ],
 )
 

@@ -7,7 +7,7 @@
 
 namespace quorate {
 
-inline constexpr char kVersion[] = "0.26.0";
+inline constexpr char kVersion[] = "0.27.0";
 
 }  // namespace quorate
 

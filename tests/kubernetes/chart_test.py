@@ -22,7 +22,7 @@ SANDBOX = Path(os.environ["SANDBOX"])
 CHART = PACKAGES / "quorate-chart.tgz"
 # tests/kubernetes/run puts the older releases here.
 RELEASES = ROOT / "out/kubernetes"
-PREVIOUS_RELEASE = "0.25.0"
+PREVIOUS_RELEASE = "0.26.0"
 # Short waits make the test quicker, and long timeouts let it run on two cores.
 VALUES = {
     "image": IMAGE,
