@@ -182,8 +182,7 @@ void MarkRules(const Timeline& timeline, Scene& scene, const ActFacts& act) {
              .value_or(timeline.NowMs()),
          "rule 2 (no self-start) and rule 3 (unanimous bootstrap): empty "
          "members cannot vote, and a new ensemble needs all of its founders, "
-         "so "
-         "the four elect no leader and join as learners"});
+         "so the four elect no leader and join as learners"});
   }
   std::map<uint32_t, const Ask*> refused;
   for (const Ask& ask : record.asks) {
