@@ -13,6 +13,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_replace.h"
 #include "absl/strings/strip.h"
 #include "coord/base/status_macros.h"
 #include "coord/runtime/hex.h"
@@ -169,7 +170,8 @@ bool UsesLocalCertificates(const DestinationOptions& given,
   if (!members.empty() && !AreMembersIn(members, local)) return false;
   return !to.brokers.IsSet() || to.directory.IsSet() ||
          given.tls_variables.empty() ||
-         AreAmong(to.brokers.value,
+         AreAmong(absl::StrReplaceAll(to.brokers.value,
+                                      {{"localhost:", "127.0.0.1:"}}),
                   LoadCluster(local).value_or(ClusterFile()).brokers);
 }
 

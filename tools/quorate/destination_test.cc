@@ -105,6 +105,8 @@ TEST_F(DestinationTest, AParentsFlagBindsAChildThatNamesNothingItself) {
 
 TEST_F(DestinationTest, TakesTheCertificatesOfTheServersThatItUses) {
   ClusterFile cluster = LoadCluster(local_).value();
+  cluster.brokers.push_back(
+      {.id = 2, .address = "127.0.0.1:2", .metrics = "a:5"});
   cluster.tls = {"local.pem", "local.key", "local-ca.pem"};
   ASSERT_TRUE(SaveCluster(local_, cluster).ok());
   const std::string own = LoadCluster(local_).value().tls.ca;
@@ -132,6 +134,10 @@ TEST_F(DestinationTest, TakesTheCertificatesOfTheServersThatItUses) {
         .tls_variables = set},
        set.ca},
       {{.brokers = {"a:2"}, .directory_variable = local_, .tls_variables = set},
+       own},
+      {{.brokers = {"localhost:2"},
+        .directory_variable = local_,
+        .tls_variables = set},
        own},
       {{.brokers = {"alias:2"}, .directory_variable = local_}, own},
       {{.brokers = {"b:2"}, .directory = local_, .tls_variables = set}, own},
