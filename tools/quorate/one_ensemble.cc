@@ -29,6 +29,11 @@ EnsembleName NameOf(const Setting& setting) {
           setting.Removal()};
 }
 
+EnsembleName NameOfParent() {
+  return {"a flag of the quorate that has started this command",
+          "pass this one its own --dir, --endpoints or --brokers"};
+}
+
 std::string ClaimOf(const EnsembleName& name) {
   const auto append_id = [](std::string* out, const std::string& id) {
     absl::StrAppend(out, FormatId(id));
@@ -74,6 +79,19 @@ std::set<std::string> ServerAnswers::Ensembles(bool needs_all) const {
   return ensembles;
 }
 
+absl::Status CheckLocalClusterIsParents(const Destination& destination) {
+  const std::string& id = destination.parent_ensemble;
+  if (id.empty() || destination.directory_ensemble.value_or("") == id)
+    return absl::OkStatus();
+  EnsembleName parent = NameOfParent();
+  parent.ensembles = {id};
+  const EnsembleName local =
+      NameOf({"QUORATE_DIR", *destination.local_cluster, /*is_variable=*/true});
+  return RefusalOf(parent, local,
+                   absl::StrCat(ClaimOf(parent), ", but ", local.label,
+                                " does not hold it"));
+}
+
 absl::StatusOr<std::string> FindOneEnsemble(const Destination& destination,
                                             ServerKind target,
                                             const EnsembleEvidence& evidence) {
@@ -88,9 +106,7 @@ absl::StatusOr<std::string> FindOneEnsemble(const Destination& destination,
        "reset the pin if its ensemble was replaced: rm " + QuoteWord(pin_file)},
       {pin.ensemble_id}, names));
   RETURN_IF_ERROR(
-      AddName({"a flag of the quorate that has started this command",
-               "pass this one its own --dir, --endpoints or --brokers"},
-              {destination.parent_ensemble}, names));
+      AddName(NameOfParent(), {destination.parent_ensemble}, names));
   RETURN_IF_ERROR(AddName(NameOf(directory), {local_id}, names));
   RETURN_IF_ERROR(AddName({"the declaration", "use another declaration"},
                           {evidence.declaration}, names));

@@ -42,6 +42,11 @@ absl::StatusOr<std::string> FindOneEnsemble(
     const Destination& destination, ServerKind target,
     const EnsembleEvidence& evidence = {});
 
+// Of all other names, only its parent's flag binds a command for a local
+// cluster. Returns a Pinned error for any other cluster, also for a new one.
+// REQUIRES: `destination` has a local cluster.
+absl::Status CheckLocalClusterIsParents(const Destination& destination);
+
 }  // namespace quorate::tools
 
 #endif  // QUORATE_TOOLS_QUORATE_ONE_ENSEMBLE_H_

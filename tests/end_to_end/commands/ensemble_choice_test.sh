@@ -58,6 +58,8 @@ for variable in QUORATE_DIR=real "QUORATE_ENDPOINTS=${member[real]}"; do
   unset "${variable%=*}"
 done
 QUORATE_DIR=real expect 4 "${refusal}" "${under[@]}" cluster down
+QUORATE_DIR=scratch expect 4 "${refusal}" "${under[@]}" cluster up
+QUORATE_DIR=practice expect 0 "${member[practice]}" "${under[@]}" cluster status
 QUORATE_BROKERS=${broker[real]} expect 4 "${refusal}" "${under[@]}" topic delete orders
 expect 0 real lock /job --dir practice -- env QUORATE_DIR=real "${QUORATE}" get /config
 expect 0 "" topic create jobs --dir practice
