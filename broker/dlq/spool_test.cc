@@ -446,9 +446,17 @@ TEST_F(SpoolTest, NoCheckpointRunsWhileAnotherConnectionCanWrite) {
 TEST_F(SpoolTest, ALongLogIsCopiedByOurCheckpointAndNotBySqlitesOwn) {
   const auto db =
       Sqlite::Open(path_, {1, 1, "CREATE TABLE t (x)"}, true).value();
-  for (int i = 0; i < 20; ++i)
-    ASSERT_TRUE(db->Execute("INSERT INTO t VALUES (zeroblob(1000000))").ok());
+  ASSERT_TRUE(db->Execute("ATTACH '" + path_ +
+                          ".own' AS own; PRAGMA own.journal_mode = WAL; CREATE "
+                          "TABLE own.u (x)")
+                  .ok());
+  for (int i = 0; i < 10; ++i) {
+    ASSERT_TRUE(db->Execute("INSERT INTO t VALUES (zeroblob(1000000)); INSERT "
+                            "INTO u VALUES (zeroblob(1000000))")
+                    .ok());
+  }
   EXPECT_LT(std::filesystem::file_size(path_ + "-wal"), 6'000'000u);
+  EXPECT_LT(std::filesystem::file_size(path_ + ".own-wal"), 6'000'000u);
   auto pages = db->Prepare("PRAGMA wal_autocheckpoint").value();
   ASSERT_TRUE(pages.Step().value());
   EXPECT_EQ(pages.Int(0), 0);

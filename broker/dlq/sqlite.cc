@@ -218,9 +218,14 @@ absl::StatusOr<std::unique_ptr<Sqlite>> Sqlite::Open(const std::string& path,
   // This replaces the automatic checkpoint, which takes no write lock.
   sqlite3_wal_hook(
       handle,
-      [](void* self, sqlite3*, const char*, int pages) {
-        if (pages >= kCheckpointPages)
+      [](void* self, sqlite3* connection, const char* name, int pages) {
+        if (pages < kCheckpointPages) return SQLITE_OK;
+        if (absl::string_view(name) == "main") {
           static_cast<Sqlite*>(self)->Checkpoint().IgnoreError();
+        } else {
+          sqlite3_wal_checkpoint(connection,
+                                 name);  // A handler has attached it.
+        }
         return SQLITE_OK;
       },
       db.get());
