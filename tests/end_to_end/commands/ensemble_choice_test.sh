@@ -62,6 +62,11 @@ QUORATE_DIR=scratch expect 4 "${refusal}" "${under[@]}" cluster up
 QUORATE_DIR=practice expect 0 "${member[practice]}" "${under[@]}" cluster status
 QUORATE_BROKERS=${broker[real]} expect 4 "${refusal}" "${under[@]}" topic delete orders
 expect 0 real lock /job --dir practice -- env QUORATE_DIR=real "${QUORATE}" get /config
+free_address
+AWAIT_INIT=default start_coordd founder --id 1 --listen "${address}" --founders "1=${address}"
+await 0 founding status --endpoints "${address}"
+QUORATE_ENDPOINTS=${address} expect 4 "started this command*its own --endpoints" \
+  "${under[@]}" init --timeout 2s
 expect 0 "" topic create jobs --dir practice
 expect 0 "" produce jobs --file line --dir practice
 QUORATE_DIR=real expect 1 "${refusal}" process jobs --dir practice --group g --db jobs.db \
