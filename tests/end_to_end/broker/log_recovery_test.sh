@@ -122,13 +122,13 @@ expect 0 "" topic create deleted --partitions 2
 send orders 1 5
 partition=/broker/topics/orders/0
 quorate export "${partition}" > "${SCRATCH}/partition.json"
-expect 0 "" delete "${partition}"
+expect 0 "" delete "${partition}" --force
 expect 0 "1 created" undo "${partition}" "${member}"
 # The restart outdates the export, so the import is refused; follow its advice.
 expect 0 "" cluster restart broker-1
 holds orders 5
 current=$(quorate get "${partition}")
-expect 0 "" delete "${partition}"
+expect 0 "" delete "${partition}" --force
 expect 1 "BrokerTopics*${partition}*can lose records*undo" import "${SCRATCH}/partition.json"
 expect 0 "1 created" undo "${partition}" "${member}"
 equal "${current}" "$(quorate get "${partition}")" "the partition after the undo"
