@@ -438,7 +438,9 @@ TEST_F(SpoolTest, NoCheckpointRunsWhileAnotherConnectionCanWrite) {
   const uintmax_t size = std::filesystem::file_size(path_);
   EXPECT_TRUE(other->Transaction([&] { return db->Checkpoint(); }).ok());
   EXPECT_EQ(std::filesystem::file_size(path_), size);
+  EXPECT_TRUE(db->needs_checkpoint());
   EXPECT_TRUE(db->Checkpoint().ok());
+  EXPECT_FALSE(db->needs_checkpoint());
   EXPECT_GT(std::filesystem::file_size(path_), size);
   EXPECT_TRUE(other->Execute("INSERT INTO t VALUES (1)").ok());
 }

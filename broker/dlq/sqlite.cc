@@ -218,14 +218,8 @@ absl::StatusOr<std::unique_ptr<Sqlite>> Sqlite::Open(const std::string& path,
   // This replaces the automatic checkpoint, which takes no write lock.
   sqlite3_wal_hook(
       handle,
-      [](void* self, sqlite3* connection, const char* name, int pages) {
-        if (pages < kCheckpointPages) return SQLITE_OK;
-        if (absl::string_view(name) == "main") {
-          static_cast<Sqlite*>(self)->Checkpoint().IgnoreError();
-        } else {
-          sqlite3_wal_checkpoint(connection,
-                                 name);  // A handler has attached it.
-        }
+      [](void* self, sqlite3*, const char* database, int log_pages) {
+        static_cast<Sqlite*>(self)->OnCommit(database, log_pages);
         return SQLITE_OK;
       },
       db.get());
@@ -334,6 +328,16 @@ absl::Status Sqlite::Transaction(const std::function<absl::Status()>& body) {
   return CheckNotMoved();
 }
 
+void Sqlite::OnCommit(const char* database, int log_pages) {
+  const bool is_long = log_pages >= kCheckpointPages;
+  if (absl::string_view(database) == "main") {
+    needs_checkpoint_ = true;
+    if (is_long) Checkpoint().IgnoreError();
+  } else if (is_long) {
+    sqlite3_wal_checkpoint(handle_, database);  // A handler has attached it.
+  }
+}
+
 // This connection has no busy timeout, so it never waits for a writer.
 absl::Status Sqlite::TakeCheckpointLock() {
   if (lock_holder_ == nullptr) {
@@ -358,6 +362,7 @@ absl::Status Sqlite::Checkpoint() {
   if (status.ok()) {
     const int code = sqlite3_wal_checkpoint(handle_, "main");
     if (code != SQLITE_OK) status = ErrorOf(code);
+    if (code == SQLITE_OK) needs_checkpoint_ = false;
     status.Update(lock_holder_->Execute("ROLLBACK"));
   }
   return client::IsError(status, "Busy") ? absl::OkStatus() : status;

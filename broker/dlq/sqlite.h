@@ -87,6 +87,8 @@ class Sqlite {
   // leaves its log behind. A reader or a writer can prevent that, which is no
   // error. If the file has been moved, this fails and writes nothing.
   absl::Status Checkpoint();
+  // Whether this connection has committed since its last checkpoint that ran.
+  bool needs_checkpoint() const { return needs_checkpoint_; }
   // Rows that the last statement has changed.
   int64_t Changes() const;
   sqlite3* handle() const { return handle_; }
@@ -99,6 +101,7 @@ class Sqlite {
   // Whether the schema has yet to be created. Only reads.
   absl::StatusOr<bool> CheckSchema(const Schema& schema, bool create);
   absl::Status UseWal();
+  void OnCommit(const char* database, int log_pages);
   absl::Status TakeCheckpointLock();
   absl::Status CheckNotMoved() const;
   std::string WalPath() const;
@@ -109,6 +112,7 @@ class Sqlite {
   sqlite3* handle_;
   // A second connection, which holds the write lock during a checkpoint.
   std::unique_ptr<Sqlite> lock_holder_;
+  bool needs_checkpoint_ = false;
 };
 
 }  // namespace quorate::broker

@@ -229,12 +229,7 @@ JobRunner::Delay JobRunner::Fail(const Job& job, broker::JobLedger& ledger,
 // A checkpoint holds up the other workers' writes, so an idle one starts none.
 absl::Status JobRunner::CheckpointOwnChanges() {
   broker::Sqlite& db = processor_.db();
-  ASSIGN_OR_RETURN(auto row, db.Prepare("SELECT total_changes()"));
-  RETURN_IF_ERROR(row.Step().status());
-  const int64_t changes = row.Int(0);
-  row.Reset();
-  const bool is_new = std::exchange(checkpointed_changes_, changes) != changes;
-  return is_new ? db.Checkpoint() : absl::OkStatus();
+  return db.needs_checkpoint() ? db.Checkpoint() : absl::OkStatus();
 }
 
 }  // namespace quorate::tools

@@ -62,7 +62,6 @@ class JobRunner {
   const int64_t session_timeout_ms_;
   std::map<broker::TopicPartition, Postponed> postponed_;
   SeededRandom random_;
-  int64_t checkpointed_changes_ = 0;
   broker::ResumingReader reader_;
 };
 
