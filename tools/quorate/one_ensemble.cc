@@ -84,9 +84,12 @@ absl::Status CheckLocalClusterIsParents(const Destination& destination) {
   if (id.empty() || destination.directory_ensemble.value_or("") == id)
     return absl::OkStatus();
   EnsembleName parent = NameOfParent();
+  parent.remedy = "pass this one its own --dir";
   parent.ensembles = {id};
-  const EnsembleName local =
-      NameOf({"QUORATE_DIR", *destination.local_cluster, /*is_variable=*/true});
+  const EnsembleName local = {
+      absl::StrCat("QUORATE_DIR (", Printable(*destination.local_cluster, 200),
+                   ")"),
+      "run it outside that command"};
   return RefusalOf(parent, local,
                    absl::StrCat(ClaimOf(parent), ", but ", local.label,
                                 " does not hold it"));
