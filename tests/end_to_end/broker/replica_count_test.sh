@@ -16,6 +16,9 @@ said=$(quorate topic create two 2>&1)
 [[ "${said}" == *"2 replicas each"* && "${said}" != *warning* ]] ||
   fail "with all brokers of a local cluster: ${said}"
 first=$(quorate broker list --json | json_field address | head --lines=1)
+said=$(quorate topic create named --brokers "${first}" 2>&1)
+[[ "${said}" != *warning* ]] || fail "with one of them named: ${said}"
+expect 0 "" topic delete named
 quorate cluster up --brokers 3 > /dev/null
 quorate cluster kill broker-2 > /dev/null
 quorate cluster kill broker-3 > /dev/null
@@ -29,7 +32,8 @@ expect 1 TopicExists topic create two
 
 echo "outside a local cluster, more brokers may be about to start"
 expect 0 "" topic delete two
-expect 0 '{"warning":"*1 instead of 3 replicas' topic create lone --json --brokers "${first}"
+QUORATE_DIR="" expect 0 '{"warning":"*1 instead of 3 replicas' topic create lone --json \
+  --brokers "${first}"
 expect 0 "warning: *1 instead of 3 replicas" topic create found --endpoints "$(address_of 1)"
 
 echo "it waits for them"

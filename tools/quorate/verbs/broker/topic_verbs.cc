@@ -146,10 +146,11 @@ absl::StatusOr<TopicState> CreateWithDefaultReplicas(
 // Brokers that have never registered are unknown, except in a local cluster.
 void WarnOfFewReplicas(const Context& context, const std::string& name,
                        const broker::TopicConfig& config) {
-  const Destination& to = context.destination();
+  const std::string local = context.Directory().value_or("");
   size_t wanted = kDefaultReplicas;
-  if (to.directory.IsSet() && (!to.brokers.IsSet() || to.brokers.is_local)) {
-    const auto cluster = LoadCluster(to.directory.value);
+  if (const auto id = context.options().broker_pin->Get();
+      id.ok() && *id == EnsembleIn(local)) {
+    const auto cluster = LoadCluster(local);
     if (cluster.ok())
       wanted = std::min(wanted, cluster->BrokerAddresses().size());
   }
