@@ -95,7 +95,7 @@ count_warnings() { quorate health 2>&1 | grep --count warning; }
 await_output 0 count_warnings
 stop 1
 list 2 3 4
-await 0 "quorate member remove 1" health
+await 0 "quorate member replace 1 --by" health
 [[ "$(quorate health 2> /dev/null)" == healthy:* ]] ||
   fail "the warning is on standard output"
 start 4
