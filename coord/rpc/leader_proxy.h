@@ -6,6 +6,7 @@
 
 #include <functional>
 #include <memory>
+#include <set>
 #include <string>
 
 #include "absl/strings/string_view.h"
@@ -38,6 +39,11 @@ class LeaderProxy {
   void Forward(EnsembleId ensemble, const std::string& leader,
                absl::string_view method, const grpc::ByteBuffer& request,
                Done done);
+  // Closes the channel unless it leads to one of `members`. Otherwise gRPC
+  // would dial a former leader for ever.
+  void KeepOnly(const std::set<std::string>& members) {
+    if (channel_ && !members.contains(channel_->address())) channel_.reset();
+  }
 
  private:
   Loop& loop_;

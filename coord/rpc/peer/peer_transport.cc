@@ -211,6 +211,8 @@ void PeerTransport::FollowMembers(const std::set<std::string>& members) {
     if (closed_) return;
     RememberOnly(members);
   }
+  context_->loop.Add(
+      [context = context_, members] { context->proxy.KeepOnly(members); });
   for (const std::string& address : members) {
     if (auto link = LinkTo({address, PeerMethod::kMessages})) {
       context_->loop.Add([link = std::move(link)] { link->KeepOpen(); });

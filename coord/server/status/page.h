@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "coord/consensus/membership/configuration.h"
 #include "coord/host/host.h"
 #include "coord/host/timings.h"
 #include "coord/runtime/grpc/peer_channel.h"
@@ -36,6 +37,8 @@ class StatusPage {
 
   // Use it on the replica's thread.
   History& history() { return history_; }
+  // Closes the channels to former members, which gRPC would dial for ever.
+  void KeepOnly(const consensus::Configuration& members);
 
  private:
   using Channels = std::map<std::string, std::shared_ptr<PeerChannel>>;
