@@ -1,6 +1,7 @@
 #include "tools/quorate/destination.h"
 
 #include <filesystem>
+#include <fstream>
 #include <string>
 #include <vector>
 
@@ -107,10 +108,10 @@ TEST_F(DestinationTest, TakesTheCertificatesOfTheServersThatItUses) {
   ClusterFile cluster = LoadCluster(local_).value();
   cluster.brokers.push_back(
       {.id = 2, .address = "127.0.0.1:2", .metrics = "a:5"});
-  cluster.tls = {"local.pem", "local.key", "local-ca.pem"};
   ASSERT_TRUE(SaveCluster(local_, cluster).ok());
-  const std::string own = LoadCluster(local_).value().tls.ca;
-  ASSERT_NE(own, "");
+  const std::string own = TlsDirectory(local_) + "/ca.pem";
+  std::filesystem::create_directory(TlsDirectory(local_));
+  std::ofstream(own) << "a certificate";
   const std::string gone = local_ + "/gone";
   const TlsFiles set = {"set.pem", "set.key", "set-ca.pem"};
   const struct {

@@ -32,7 +32,7 @@ CHANGES=(
   "member add 127.0.0.A:7400 RETRY|member list|learners {A}"
   "member promote A RETRY|member list| {1 2 3 4 A}"
   "member replace A --by 127.0.0.B:7400 RETRY|member list| {1 2 3 4 B}"
-  "member remove B RETRY|member list| {1 2 3 4} removed"
+  "member remove B --allow-fewer RETRY|member list| {1 2 3 4} removed"
   "member update 4 127.0.0.4:740N RETRY|member list|127.0.0.4:740N"
 )
 
