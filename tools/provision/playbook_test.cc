@@ -211,7 +211,7 @@ TEST(Playbook, ShrinkingTakesNoSpareVoterBesideOneThatIsDown) {
     ASSERT_THAT(site.sim.configuration().removed(), testing::IsEmpty());
 
     std::erase(site.voters, down);
-    site.voters.erase(site.voters.begin() + site.random.Below(4));
+    site.voters.erase(site.voters.begin() + site.random.Between(0, 3));
     site.ExpectApplies(site.Declare(site.voters));
     EXPECT_THAT(site.warnings, testing::Not(testing::HasSubstr("no spare")));
   });
