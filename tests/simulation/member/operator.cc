@@ -86,7 +86,14 @@ void Nemesis::Remove(MembershipChange& change) {
       return;  // and nobody else before it is gone
     }
   }
-  if (configuration.voters().size() < 3 || !world_.OneIn(3)) return;
+  // A script that removes the highest id meets rule 17 beside any failure.
+  const std::vector<MemberId>& voters = configuration.voters();
+  if (voters.size() >= 5 && world_.OneIn(2)) {
+    change.promote.clear();
+    change.remove = {voters.back()};
+    return;
+  }
+  if (voters.size() < 3 || !world_.OneIn(3)) return;
   const std::vector<Member>& members = configuration.members();
   change.remove.push_back(members[world_.random.Below(members.size())].id);
 }
